@@ -3,7 +3,7 @@ import { type DatabasePlace, openDatabase } from 'holdfast/database';
 import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { MessageWriteBatcher } from '../../systems/barbershop/chat/inbox.ts';
-import { Messages } from '../../systems/barbershop/chat/messages.ts';
+import { MessageRepository } from '../../systems/barbershop/chat/messages.ts';
 import { migrations, type Tables } from '../../systems/barbershop/chat/schema.ts';
 import { chatEvents } from '../../systems/barbershop/events.ts';
 import { median } from '../measure/rounds.ts';
@@ -19,7 +19,7 @@ export async function measureStoring(place: DatabasePlace): Promise<number> {
   await enablePublishing(database, chatEvents, host);
   try {
     const chatIds = await makeChats(database);
-    const inbox = new MessageWriteBatcher(new Messages(database, clock), clock, () => {});
+    const inbox = new MessageWriteBatcher(new MessageRepository(database, clock), clock, () => {});
     const perS: number[] = [];
     for (let round = 1; round <= storingRounds; round++) perS.push(await storeFor(inbox, chatIds, round));
     return median(perS);

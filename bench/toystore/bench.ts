@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { loadCharts } from 'holdfast/telemetry';
-import type { Toystore } from '../../systems/toystore/testing/toystore.ts';
+import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { dataFolder } from '../kvs/disk.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { measureFailover } from './failover.ts';
@@ -30,7 +30,7 @@ export async function benchToystore(): Promise<void> {
 
 async function withStore<Result>(
   folder: string,
-  use: (store: Toystore) => Promise<Result>,
+  use: (store: ToystoreUnderTest) => Promise<Result>,
 ): Promise<Result> {
   const store = await startToystore(folder);
   try {

@@ -1,6 +1,6 @@
 import { until } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
-import type { Toystore } from '../../systems/toystore/testing/toystore.ts';
+import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { failovers, product } from './settings.ts';
 
 const settledWithinMs = 30_000;
@@ -9,7 +9,7 @@ const settledWithinMs = 30_000;
  * Measures the milliseconds from a kill -9 of the leader until the response to an order sent at that moment.
  * Each round waits until the killed replica is back and has all orders.
  */
-export async function measureFailover(store: Toystore): Promise<readonly number[]> {
+export async function measureFailover(store: ToystoreUnderTest): Promise<readonly number[]> {
   const tookMs: number[] = [];
   await mustSell(store);
   while (tookMs.length < failovers) {
@@ -27,7 +27,7 @@ export async function measureFailover(store: Toystore): Promise<readonly number[
   return tookMs.sort((one, other) => one - other);
 }
 
-async function mustSell(store: Toystore): Promise<void> {
+async function mustSell(store: ToystoreUnderTest): Promise<void> {
   const { status, text } = await store.order(product.name);
   if (status !== 200) throw new Error(`An order was answered ${status}: ${text}`);
 }

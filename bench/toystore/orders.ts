@@ -1,5 +1,5 @@
 import path from 'node:path';
-import type { Toystore } from '../../systems/toystore/testing/toystore.ts';
+import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { wrk } from '../measure/programs.ts';
 import { median } from '../measure/rounds.ts';
 import { clientCounts, orderRounds, orderSeconds } from './settings.ts';
@@ -18,7 +18,7 @@ export interface OrderFigures {
   readonly cpuUs: ReadonlyMap<string, number>;
 }
 
-export async function measureOrders(store: Toystore): Promise<readonly OrderFigures[]> {
+export async function measureOrders(store: ToystoreUnderTest): Promise<readonly OrderFigures[]> {
   await orderFor(store, Math.max(...clientCounts));
   const all: OrderFigures[] = [];
   for (let round = 1; round <= orderRounds; round++) {
@@ -31,7 +31,7 @@ export async function measureOrders(store: Toystore): Promise<readonly OrderFigu
   return clientCounts.map((clients) => medianOf(all.filter((each) => each.clients === clients)));
 }
 
-async function orderFor(store: Toystore, clients: number): Promise<OrderFigures> {
+async function orderFor(store: ToystoreUnderTest, clients: number): Promise<OrderFigures> {
   const before = await cpuTimesOf(store);
   const options = { connections: clients, seconds: orderSeconds, script };
   const { requests, ...told } = wrk(store.frontEnd.url, options);

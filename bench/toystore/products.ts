@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
-import type { Toystore } from '../../systems/toystore/testing/toystore.ts';
+import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { cpuUsOf, startChild } from '../measure/child.ts';
 import { wrk } from '../measure/programs.ts';
 import { inRounds, type Row, type Sample, summaryRows } from '../measure/rounds.ts';
@@ -19,7 +19,7 @@ interface Server {
 }
 
 /** Compares GET /products/<name> with a server that has the same JSON in memory. */
-export async function measureProducts(store: Toystore): Promise<readonly Row[]> {
+export async function measureProducts(store: ToystoreUnderTest): Promise<readonly Row[]> {
   const fastify = await startChild(path.join(import.meta.dirname, 'fastify.ts'));
   const uncached = new ServiceProcess('systems/toystore/front-end/main.ts', {
     env: {

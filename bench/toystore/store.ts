@@ -1,5 +1,5 @@
 import { until } from 'holdfast/service/testing';
-import { Toystore } from '../../systems/toystore/testing/toystore.ts';
+import { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { cpuUsOf } from '../measure/child.ts';
 import { toys } from './settings.ts';
 
@@ -12,16 +12,16 @@ export type ProcessCpuTimes = ReadonlyMap<string, number>;
 export async function startToystore(
   folder: string,
   env: Readonly<Record<string, string>> = {},
-): Promise<Toystore> {
+): Promise<ToystoreUnderTest> {
   // The processes create their data folders in the temporary directory, which may otherwise be in memory.
   process.env.TMPDIR = folder;
-  const store = await Toystore.start({ toys, env: { HOLDFAST_FAULTS: 'off', ...env } });
+  const store = await ToystoreUnderTest.start({ toys, env: { HOLDFAST_FAULTS: 'off', ...env } });
   const preferred = store.replicas.at(-1);
   await until(async () => (await store.leader()) === preferred, 'the last replica leads', leadsWithinMs);
   return store;
 }
 
-export async function cpuTimesOf(store: Toystore): Promise<ProcessCpuTimes> {
+export async function cpuTimesOf(store: ToystoreUnderTest): Promise<ProcessCpuTimes> {
   const leader = await store.leader();
   const spentUs = (pid: number | undefined): number => (pid === undefined ? 0 : cpuUsOf(pid));
   const followers = store.replicas.filter((replica) => replica !== leader);

@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startMs, TestFolder } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder } from './testing/harness.ts';
 
 const config = `export default {
   registry: { port: 0 }, gateway: { port: 0 }, collector: { port: 0 }, console: { port: 0 },
@@ -51,5 +51,5 @@ it(
     await chosen.getByRole('button', { name: 'Cancel and compensate' }).click();
     await chosen.getByText('State: aborted.').waitFor();
   },
-  3 * startMs,
+  3 * startTimeoutMs,
 );

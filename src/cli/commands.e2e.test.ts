@@ -2,7 +2,7 @@ import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { configText, TestFolder, twoServicesConfig, untilExited, waitMs } from './testing/harness.ts';
-import { processInfoOf } from './up/driver/processes.ts';
+import { readOsProcessDetails } from './up/driver/processes.ts';
 
 /** These tests share one running topology. Each must leave all processes ready. */
 let folder: TestFolder;
@@ -165,7 +165,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
       0,
       `echo-b-1 is paused (pid ${pid}). Undo it with: npx holdfast resume echo-b-1\n`,
     ]);
-    await expect.poll(() => processInfoOf(pid ?? 0)?.state).toBe('T');
+    await expect.poll(() => readOsProcessDetails(pid ?? 0)?.state).toBe('T');
     expect((await folder.row('echo-b-1')).state).toBe('paused');
     expect((await folder.run('pause', 'echo-b-1')).out).toBe(`echo-b-1 is paused already (pid ${pid}).\n`);
     expect((await folder.run('start', 'echo-b-1')).err).toMatch(/is paused .*holdfast resume echo-b-1/);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
 
 const notes = `
   import { defineApi, implement } from '${import.meta.resolve('holdfast')}';
@@ -41,7 +41,7 @@ let address: URL;
 beforeAll(async () => {
   folder.write('notes.ts', notes);
   address = new URL(/See it all: (\S+)/.exec((await folder.up()).out)?.[1] ?? '');
-}, startMs);
+}, startTimeoutMs);
 
 afterAll(() => folder.close());
 
@@ -75,7 +75,7 @@ it(
     await page.getByRole('link', { name: 'View trace' }).click();
     await page.getByRole('heading', { name: 'PUT /notes/:id' }).waitFor();
   },
-  startMs,
+  startTimeoutMs,
 );
 
 async function post(operation: string, body: object, { origin, search }: Partial<URL> = address) {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
 
 it(
   "the State screen shows the role, the share of reads and the slowest statements of a service's database",
@@ -35,5 +35,5 @@ it(
       .waitFor();
     expect(await barriersOf(page, 'light')).toEqual([]);
   },
-  startMs,
+  startTimeoutMs,
 );

@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
 
 /** Tests the console's State screen against three real replicas of a causal store. */
 
@@ -17,7 +17,7 @@ beforeAll(async () => {
   page.setDefaultTimeout(waitMs);
   await page.goto(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
   await page.getByRole('link', { name: 'State' }).click();
-}, startMs);
+}, startTimeoutMs);
 
 afterAll(async () => {
   await browser?.close();
@@ -40,7 +40,7 @@ it(
     }
     for (const scheme of ['light', 'dark'] as const) expect(await barriersOf(page, scheme)).toEqual([]);
   },
-  startMs,
+  startTimeoutMs,
 );
 
 it(
@@ -51,5 +51,5 @@ it(
     await folder.run('resume', 'kvs-2');
     await page.getByRole('row', { name: /^kvs-2( \d+){3} none$/ }).waitFor();
   },
-  startMs,
+  startTimeoutMs,
 );

@@ -4,7 +4,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { EventStream } from './testing/event-stream.ts';
-import { startMs, systemConfigText, TestFolder } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder } from './testing/harness.ts';
 import { findRunningSupervisor } from './up/driver/control-client.ts';
 
 /** Tests the console in a real browser, against a real toy store under load. */
@@ -38,7 +38,7 @@ beforeAll(async () => {
   });
   address = /See it all: (\S+)/.exec(up.out)?.[1] ?? '';
   await page.goto(address);
-}, startMs);
+}, startTimeoutMs);
 
 afterAll(async () => {
   await browser?.close();

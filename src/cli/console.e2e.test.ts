@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EventStream } from './testing/event-stream.ts';
-import { configText, startMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { configText, startTimeoutMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 /** Black-box tests of the console's HTTP API. console.browser.test.ts tests its page. */
 
@@ -42,7 +42,7 @@ beforeAll(async () => {
   address = new URL(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
   const entered = await ask(address.pathname + address.search);
   cookie = entered.headers['set-cookie']?.[0]?.split(';')[0] ?? '';
-}, startMs);
+}, startTimeoutMs);
 afterAll(() => folder.close());
 
 describe('console access control', () => {

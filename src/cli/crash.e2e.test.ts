@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { configText, fixtureServiceUrl, startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { configText, fixtureServiceUrl, startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -51,7 +51,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
   });
 
   it('names slow services in one line, and prints the table once they are ready', {
-    timeout: 2 * startMs,
+    timeout: 2 * startTimeoutMs,
   }, async () => {
     const service = "{ main: new URL('./slow.ts', import.meta.url), port: 0 }";
     folder = new TestFolder(configText(`'echo-a': ${service}`));
@@ -68,11 +68,14 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     // On a busy machine others may be slow too.
     await up.sees(
       /\d of 3 are ready after .*\. Still starting: .*echo-a-1.*\. Wait, or see why: npx .*\n/,
-      startMs,
+      startTimeoutMs,
     );
     expect(up.out).not.toMatch(/service +instance/);
     wanted.resolve();
-    await up.sees(/echo-a-1 .* ready\n[\s\S]*All 3 are ready after .* Try:\n[\s\S]*Ctrl-C stops/, startMs);
+    await up.sees(
+      /echo-a-1 .* ready\n[\s\S]*All 3 are ready after .* Try:\n[\s\S]*Ctrl-C stops/,
+      startTimeoutMs,
+    );
     expect(up.out.match(/service +instance/g)).toHaveLength(1);
   });
 });

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startMs, TestFolder } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder } from './testing/harness.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -31,5 +31,5 @@ it(
     const statuses = await Promise.all(Array.from({ length: 6 }, withdraw));
     expect(statuses.sort()).toEqual([200, 200, 400, 400, 400, 400]);
   },
-  startMs,
+  startTimeoutMs,
 );

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { startMs, TestFolder } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder } from './testing/harness.ts';
 
 const api = import.meta.resolve('holdfast/api');
 const contracts = (more = '') => `
@@ -59,7 +59,7 @@ function project() {
 const pauseMs = 8_000;
 
 it('a breakpoint in a transaction trips no deadline, retry or lease', {
-  timeout: 3 * startMs,
+  timeout: 3 * startTimeoutMs,
 }, async () => {
   const { folder, get } = project();
   expect((await folder.run('up', '--inspect', 'nope')).err).toContain('(front, back), not "nope"');
@@ -71,24 +71,24 @@ it('a breakpoint in a transaction trips no deadline, retry or lease', {
   const pauses = () => events.filter(({ method }) => method === 'Debugger.paused').length;
   await once(socket, 'open');
   socket.send('{"id":1,"method":"Debugger.enable"}');
-  await expect.poll(() => events.some(({ id }) => id === 1), { timeout: startMs }).toBe(true);
+  await expect.poll(() => events.some(({ id }) => id === 1), { timeout: startTimeoutMs }).toBe(true);
 
   const before = up.out.length;
   const response = get('/count');
-  await expect.poll(pauses, { timeout: startMs }).toBe(1);
+  await expect.poll(pauses, { timeout: startTimeoutMs }).toBe(1);
   await setTimeout(pauseMs);
   socket.send('{"id":2,"method":"Debugger.resume"}');
   expect(await response).toBe('200 1');
   expect(up.out.slice(before)).not.toMatch(/WARN|ERROR|expired/);
 
   get('/count').catch(() => {});
-  await expect.poll(pauses, { timeout: startMs }).toBe(2);
+  await expect.poll(pauses, { timeout: startTimeoutMs }).toBe(2);
   up.child.kill('SIGINT');
   expect(await up.exit).toEqual({ code: 0, signal: null });
 });
 
 it('--watch routes a new operation, and keeps the routes of a broken config', {
-  timeout: 2 * startMs,
+  timeout: 2 * startTimeoutMs,
 }, async () => {
   const { folder, get } = project();
   const up = await folder.up(['--watch']);
@@ -97,10 +97,10 @@ it('--watch routes a new operation, and keeps the routes of a broken config', {
   expect(await get('/added')).toMatch(/^404/);
   folder.write('front.ts', front('added: () => 7'));
   folder.write('contracts.ts', contracts("added: { http: 'GET /added', output }"));
-  await up.sees(/The gateway gets the new routes/, startMs);
-  await expect.poll(() => get('/added'), { timeout: startMs }).toBe('200 7');
+  await up.sees(/The gateway gets the new routes/, startTimeoutMs);
+  await expect.poll(() => get('/added'), { timeout: startTimeoutMs }).toBe('200 7');
   folder.write('contracts.ts', 'export const = ;');
-  await up.sees(/The gateway keeps its routes:\n.*contracts\.ts:1/, startMs);
+  await up.sees(/The gateway keeps its routes:\n.*contracts\.ts:1/, startTimeoutMs);
   expect(await get('/added')).toBe('200 7');
   expect((await folder.row('gateway')).restarts).toBe(0);
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { keyHeader } from '../foundation/std/index.ts';
 import type { UpstreamState } from '../network/calls/index.ts';
-import { startMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
 import { readClusterKey } from './up/driver/data-folder.ts';
 
 /** Tests manual ejection from load balancing in a real topology: echo with two instances of echo-a. */
@@ -13,7 +13,7 @@ beforeAll(async () => {
   folder = new TestFolder(systemConfigText('echo'));
   await folder.up();
   key = readClusterKey(folder.data) ?? '';
-}, startMs);
+}, startTimeoutMs);
 afterAll(() => folder.close());
 
 /** Attempts that the gateway has sent to each instance so far. */

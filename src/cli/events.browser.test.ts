@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
 
 const from = (name: string): string => `from '${import.meta.resolve(`holdfast/${name}`)}';`;
 
@@ -73,5 +73,5 @@ it(
     expect((await events('forget', 'till', 'till/stock')).out).toBe('Forgot till/stock.\n');
     expect((await events('skip', 'till')).code).toBe(2);
   },
-  startMs,
+  startTimeoutMs,
 );

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -73,5 +73,5 @@ it.each(['apis', 'events', 'jobs', 'authentication', 'testing', 'replicated-log'
       else await expect.poll(run, { timeout: waitMs }).toMatch(patternOf(output));
     }
   },
-  startMs,
+  startTimeoutMs,
 );

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Agent, request } from 'undici';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
 
 const module = new URL('./testing/identity-app.ts', import.meta.url).pathname;
 const configOf = (rest = '') => `const service = { module: '${module}' };
@@ -20,7 +20,7 @@ beforeAll(async () => {
   await folder.up([], { HOLDFAST_METRICS_TOKEN: 'read-only' });
   ports = Object.fromEntries((await folder.rows()).map(({ service, port }) => [service, port]));
   consoleUrl = new URL((await folder.run('console')).out.trim());
-}, startMs);
+}, startTimeoutMs);
 afterAll(() => folder.close());
 
 /** Sends a request with the cluster key and the certificate in `home`. */

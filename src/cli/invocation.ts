@@ -3,7 +3,7 @@ import type { TerminalOutput } from './terminal/output.ts';
 import type { Workspace, WorkspaceOptions } from './workspace.ts';
 
 /** One invocation of a command: its arguments, the workspace that they select, and its output streams. */
-export interface Invocation extends Workspace {
+export interface CommandInvocation extends Workspace {
   readonly args: readonly string[];
   readonly options: WorkspaceOptions & {
     readonly demo?: boolean | undefined;
@@ -67,7 +67,7 @@ export interface Invocation extends Workspace {
  * What the file of a command exports. It resolves to the exit code, which is 0 by default. The message of a
  * HoldfastError that it throws is printed, and the exit code is then 1, or 2 for a UsageError.
  */
-export type RunCommand = (invocation: Invocation) => Promise<number | undefined> | Promise<void>;
+export type RunCommand = (invocation: CommandInvocation) => Promise<number | undefined> | Promise<void>;
 
 /** The command line is invalid. */
 export class UsageError extends HoldfastError {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
 
 const mail = `
   import { defineJob, withJobs } from '${import.meta.resolve('holdfast/jobs')}';
@@ -54,5 +54,5 @@ it(
     await dead.getByRole('button', { name: 'Discard' }).click();
     await dead.waitFor({ state: 'detached' });
   },
-  startMs,
+  startTimeoutMs,
 );

@@ -4,8 +4,8 @@ import { didYouMean, HoldfastError } from '../foundation/std/index.ts';
 import { builtinCommands } from './builtins/index.ts';
 import { commandError, exitCodes, UsageError } from './invocation.ts';
 import { limits } from './limits.ts';
-import { buildProgram, builtinPrefix, isSystem, loadCommand } from './program.ts';
-import { fillSecrets } from './secrets.ts';
+import { buildProgram, builtinPrefix, isSystemName, loadCommand } from './program.ts';
+import { expandSecretPlaceholders } from './secrets.ts';
 import type { LoadedSystems } from './systems.ts';
 import { standardOutputs } from './terminal/output.ts';
 import { findWorkspace, noConfigText, type WorkspaceOptions } from './workspace.ts';
@@ -26,7 +26,7 @@ await Promise.all([outputs.out.flushed(waitMs), outputs.err.flushed(waitMs)]);
 process.exit();
 
 async function run(): Promise<void> {
-  fillSecrets(process.env);
+  expandSecretPlaceholders(process.env);
   const folder = process.cwd();
   const builtin = builtinCommands.find(({ name }) =>
     [name, builtinPrefix + name].includes(word.text ?? ''),
@@ -43,7 +43,7 @@ async function run(): Promise<void> {
     const isHelp = typed.some((each) => each === '-h' || each === '--help');
     if (word.text === loadCommand) {
       if (!isHelp) requireLoad(systems, folder);
-    } else if (word.text !== undefined && builtin === undefined && !isSystem(word.text, systems)) {
+    } else if (word.text !== undefined && builtin === undefined && !isSystemName(word.text, systems)) {
       throw unknownCommand(word.text, systems);
     }
   }

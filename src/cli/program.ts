@@ -2,7 +2,7 @@ import { Command, Help, Option } from 'commander';
 import type { Topology } from '../operations/topology/index.ts';
 import { type BuiltinCommand, builtinCommands } from './builtins/index.ts';
 import { loadEnvFile } from './env-file.ts';
-import { exitCodes, type Invocation } from './invocation.ts';
+import { type CommandInvocation, exitCodes } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';
 import type { TerminalOutput } from './terminal/output.ts';
 import { findWorkspace } from './workspace.ts';
@@ -13,11 +13,11 @@ export const loadCommand = 'load';
 export const builtinPrefix = 'holdfast:';
 
 /** Whether `holdfast <name>` means a system of the config. */
-export function isSystem(name: string, { topology }: LoadedSystems): boolean {
+export function isSystemName(name: string, { topology }: LoadedSystems): boolean {
   return topology?.systems.some((system) => system.name === name && system.commands.length > 0) ?? false;
 }
 
-type Surroundings = Pick<Invocation, 'folder' | 'environment' | 'out' | 'err'>;
+type Surroundings = Pick<CommandInvocation, 'folder' | 'environment' | 'out' | 'err'>;
 
 /** Builds the commander program. The command that runs sets `process.exitCode`. */
 export function buildProgram(surroundings: Surroundings, systems: LoadedSystems, version: string): Command {
@@ -34,7 +34,7 @@ export function buildProgram(surroundings: Surroundings, systems: LoadedSystems,
   for (const builtin of builtinCommands) {
     // If a system has the same name as a newer built-in command, the system keeps the name, and the command
     // becomes `holdfast:<name>`.
-    const name = isSystem(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
+    const name = isSystemName(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
     addBuiltin(program, { ...builtin, name }, surroundings);
   }
   if (systems.topology !== undefined) addSystems(program, systems.topology, surroundings);
@@ -56,8 +56,8 @@ function addCommand(parent: Command, nameAndArgs: string, summary: string): Comm
   return command.configureOutput({ outputError: (text, write) => write(errorText(text, `${path} `)) });
 }
 
-function invocationOf(command: Command, surroundings: Surroundings): Invocation {
-  const options = command.optsWithGlobals<Invocation['options']>();
+function invocationOf(command: Command, surroundings: Surroundings): CommandInvocation {
+  const options = command.optsWithGlobals<CommandInvocation['options']>();
   return { ...surroundings, ...findWorkspace(options, surroundings.folder), args: command.args, options };
 }
 

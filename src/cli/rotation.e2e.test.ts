@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../application/service/testing/index.ts';
-import { startMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
 
 function folderWith(config?: string) {
   const folder = new TestFolder(config);
@@ -63,7 +63,7 @@ it(
     await expect.poll(order, { timeout: waitMs }).toBe(200);
     expect(up.out).not.toMatch(/different cluster keys|responded (with status )?401/);
   },
-  2 * startMs,
+  2 * startTimeoutMs,
 );
 
 it('two instances in the middle of a rollout accept each other, with either key first', async () => {

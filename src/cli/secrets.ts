@@ -8,7 +8,7 @@ import { commandError } from './invocation.ts';
  * Replaces `{secret:name}` in variables with the file of that name in the folder `HOLDFAST_SECRETS`. If
  * the cluster key is such a secret, it is read again when its file changes.
  */
-export function fillSecrets(environment: NodeJS.ProcessEnv): void {
+export function expandSecretPlaceholders(environment: NodeJS.ProcessEnv): void {
   const folder = environment.HOLDFAST_SECRETS;
   const keyName = /^\{secret:(\w[\w.-]*)\}$/.exec(environment.CLUSTER_KEY ?? '')?.[1];
   if (folder && keyName) environment.CLUSTER_KEY_FILE ||= join(folder, keyName);

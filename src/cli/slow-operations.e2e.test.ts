@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { startMs, TestFolder } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder } from './testing/harness.ts';
 
 const imports = `
   import { defineApi, implement } from '${import.meta.resolve('holdfast')}';
@@ -60,5 +60,5 @@ it(
     ]);
     expect(responses).toEqual(['done', 'done', 'done', 'done', 504]);
   },
-  startMs,
+  startTimeoutMs,
 );

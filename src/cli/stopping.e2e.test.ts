@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { freePort } from '../foundation/ports/index.ts';
 import {
-  type Cli,
+  type CliProcess,
   configText,
   TestFolder,
   twoServicesConfig,
@@ -137,7 +137,7 @@ describe('a killed up', { timeout: waitMs }, () => {
 
 describe("a service's child process", { timeout: waitMs }, () => {
   /** Starts `up` and resolves with the pid of a process that echo-a started. */
-  const grandchild = async (): Promise<{ up: Cli; pid: number }> => {
+  const grandchild = async (): Promise<{ up: CliProcess; pid: number }> => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'parent' } }"));
     const up = await folder.up(['--verbose']);
     await up.sees(/child pid=\d+\n/);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startMs, systemConfigText, TestFolder } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder } from './testing/harness.ts';
 
 /** Each example system end to end, through the gateway of one `holdfast up`. Nothing depends on speed. */
 
@@ -8,11 +8,11 @@ let gateway = '';
 
 beforeAll(async () => {
   const up = folder.start(['up', '--no-demo']);
-  await up.sees(/All \d+ are ready/, 3 * startMs);
+  await up.sees(/All \d+ are ready/, 3 * startTimeoutMs);
   gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
-}, 4 * startMs);
+}, 4 * startTimeoutMs);
 
-afterAll(() => folder.close(), startMs);
+afterAll(() => folder.close(), startTimeoutMs);
 
 async function send(method, path, body, headers = {}) {
   const response = await fetch(gateway + path, { method, headers, body: JSON.stringify(body) });
@@ -20,9 +20,10 @@ async function send(method, path, body, headers = {}) {
 }
 
 /** A process that has just started on a slow machine may miss the deadline of its first requests. */
-const warm = (path) => expect.poll(async () => (await send('GET', path)).status, { timeout: startMs });
+const warm = (path) =>
+  expect.poll(async () => (await send('GET', path)).status, { timeout: startTimeoutMs });
 
-describe('through the gateway', { timeout: 2 * startMs }, () => {
+describe('through the gateway', { timeout: 2 * startTimeoutMs }, () => {
   it('echo: B calls A', async () => {
     await warm('/echo-b/call-echo?msg=first').toBe(200);
     expect(await send('GET', '/echo-b/call-echo?msg=hi')).toMatchObject({ service_a: { echo: 'hi' } });
@@ -33,7 +34,7 @@ describe('through the gateway', { timeout: 2 * startMs }, () => {
     expect((await folder.run('kvs', 'put', 'toy', '"Tux"')).code).toBe(0);
     for (const replica of ['1', '2', '3']) {
       const read = async () => (await folder.run('kvs', 'get', 'toy', '--replica', replica)).out;
-      await expect.poll(read, { timeout: startMs }).toContain('Tux');
+      await expect.poll(read, { timeout: startTimeoutMs }).toContain('Tux');
     }
   });
 

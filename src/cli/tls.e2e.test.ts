@@ -3,7 +3,13 @@ import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
-import { configText, startMs, systemConfigText, TestFolder, twoServicesConfig } from './testing/harness.ts';
+import {
+  configText,
+  startTimeoutMs,
+  systemConfigText,
+  TestFolder,
+  twoServicesConfig,
+} from './testing/harness.ts';
 
 function folderWith(config?: string) {
   const folder = new TestFolder(config);
@@ -64,5 +70,5 @@ it(
       (await fetch(`http://127.0.0.1:${portOf('console')}/api/telemetry/logs?token=${token}`)).text();
     await expect.poll(logs, { timeout: 20_000 }).toContain('echo-b');
   },
-  startMs,
+  startTimeoutMs,
 );

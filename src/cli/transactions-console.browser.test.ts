@@ -2,7 +2,7 @@ import { globSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startMs } from './testing/harness.ts';
+import { startTimeoutMs } from './testing/harness.ts';
 import { startExample } from './testing/transactions-example.ts';
 
 it(
@@ -49,7 +49,7 @@ it(
       await chosen.getByRole('button', { name: 'Retry now' }).click();
       return chosen.innerText();
     };
-    await expect.poll(retry, { timeout: startMs }).toMatch(/State: stuck/);
+    await expect.poll(retry, { timeout: startTimeoutMs }).toMatch(/State: stuck/);
     const rows = page.getByRole('table', { name: 'Transactions' }).getByRole('row');
     await expect.poll(() => rows.nth(1).innerText()).toMatch(new RegExp(`${stuck.slice(0, 8)}\\s+stuck`));
     if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT });
@@ -60,7 +60,7 @@ it(
     );
     notes.exec('ALTER TABLE misplaced RENAME TO notes');
     expect((await folder.run('transactions', 'retry', stuck)).out).toMatch(/^Retrying/);
-    await chosen.getByText('State: committed.').waitFor({ timeout: startMs });
+    await chosen.getByText('State: committed.').waitFor({ timeout: startTimeoutMs });
 
     notes.exec('ALTER TABLE notes RENAME TO misplaced');
     const skipped = (await (await remove('anyone?grace_s=0')).json()).transaction_id;
@@ -80,5 +80,5 @@ it(
     await locks.getByRole('button', { name: 'Release as commit' }).click();
     await locks.waitFor({ state: 'detached' });
   },
-  3 * startMs,
+  3 * startTimeoutMs,
 );

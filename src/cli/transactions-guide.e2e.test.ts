@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
-import { startMs } from './testing/harness.ts';
+import { startTimeoutMs } from './testing/harness.ts';
 import { startExample } from './testing/transactions-example.ts';
 
 it(
@@ -40,7 +40,7 @@ it(
     expect((await send('GET', `/transactions/${'0'.repeat(32)}`)).status).toBe(404);
     expect((await send('POST', '/users/_holdfast/participant/v1')).status).toBe(404);
   },
-  startMs,
+  startTimeoutMs,
 );
 
 it(
@@ -101,5 +101,5 @@ it(
     const show = async () => (await folder.run('transactions', 'show', undone)).out;
     await expect.poll(show, { timeout: 20_000 }).toMatch(/state +aborted.*operator abort erase-notes/s);
   },
-  2 * startMs,
+  2 * startTimeoutMs,
 );

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { configText, startMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { configText, startTimeoutMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -105,7 +105,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
   });
 
   it('retries loading demo data on later starts until it has completed once', {
-    timeout: 4 * startMs,
+    timeout: 4 * startTimeoutMs,
   }, async () => {
     // The first start fails, the second is stopped on the way, the third succeeds.
     const demo = `async ({ print }) => {

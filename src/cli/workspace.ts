@@ -15,7 +15,7 @@ export interface WorkspaceOptions {
   readonly data?: string | undefined;
 }
 
-export const configNames = [
+export const configFileNames = [
   'holdfast.config.ts',
   'holdfast.config.mts',
   'holdfast.config.js',
@@ -28,7 +28,7 @@ export function findWorkspace(options: WorkspaceOptions, from: string): Workspac
   const home = configFile === undefined ? from : dirname(configFile);
   return {
     configFile: configFile !== undefined && existsSync(configFile) ? configFile : undefined,
-    config: configFile === undefined ? (configNames[0] ?? '') : displayPath(configFile, from),
+    config: configFile === undefined ? (configFileNames[0] ?? '') : displayPath(configFile, from),
     dataFolder: options.data === undefined ? join(home, '.holdfast') : resolve(from, options.data),
   };
 }
@@ -41,7 +41,7 @@ export function noConfigText(workspace: Workspace, options: WorkspaceOptions): s
 
 function nearestConfig(from: string): string | undefined {
   for (let folder = from; ; folder = dirname(folder)) {
-    const found = configNames.map((name) => join(folder, name)).find((file) => existsSync(file));
+    const found = configFileNames.map((name) => join(folder, name)).find((file) => existsSync(file));
     if (found !== undefined) return found;
     if (dirname(folder) === folder) return undefined;
   }

@@ -2,20 +2,26 @@ import { describe, expect, it } from 'vitest';
 import { badTokens } from './authen/testing/bad-tokens.ts';
 import { RecordingChatClient } from './load/chatter.ts';
 import { RetryingSender } from './load/persistent.ts';
-import { authenAtGateway } from './testing/authen-acceptance.ts';
-import { changesAtGateway } from './testing/changes-acceptance.ts';
-import { chatAtGateway, newChat, refusedSocketFrames } from './testing/chat-acceptance.ts';
+import { authenGatewayAcceptance } from './testing/authen-acceptance.ts';
+import { changesGatewayAcceptance } from './testing/changes-acceptance.ts';
+import { chatGatewayAcceptance, newChat, refusedSocketFrames } from './testing/chat-acceptance.ts';
 import { ConcurrentChatUsers } from './testing/crowd.ts';
-import { refusalsAtGateway } from './testing/refusal-acceptance.ts';
+import { refusalGatewayAcceptance } from './testing/refusal-acceptance.ts';
 import { badCredentials, expectResponses } from './testing/rows.ts';
 import { serversAcceptance } from './testing/servers-acceptance.ts';
-import { openFixture, signIn, signUpAndSignIn, testUserNames, type User } from './testing/stage.ts';
+import {
+  openBarbershopFixture,
+  signIn,
+  signUpAndSignIn,
+  type TestUser,
+  testUserNames,
+} from './testing/stage.ts';
 
 describe('the barbershop behind its gateway', () => {
-  const stage = openFixture({ isLab: false });
+  const stage = openBarbershopFixture({ isLab: false });
 
-  authenAtGateway(stage);
-  chatAtGateway(stage);
+  authenGatewayAcceptance(stage);
+  chatGatewayAcceptance(stage);
   serversAcceptance(stage);
 
   it('rejects every kind of invalid token over HTTP and WebSocket', async () => {
@@ -69,8 +75,9 @@ describe('the barbershop behind its gateway', () => {
   it('loses and duplicates no message when a chat instance is killed mid-conversation', async () => {
     const { shop, anna, ben } = stage();
     const { url } = await newChat(stage());
-    const back = (by: User) => (seq: number) => new RecordingChatClient(`${url}?after=${seq}`, by.headers);
-    const at = (instance: string, by: User) =>
+    const back = (by: TestUser) => (seq: number) =>
+      new RecordingChatClient(`${url}?after=${seq}`, by.headers);
+    const at = (instance: string, by: TestUser) =>
       new RecordingChatClient(`ws://${shop.addressOf(instance)}/chat/${url.slice(-8)}`, by.headers);
     const first = new RetryingSender(at('chat-1', anna), back(anna));
     const second = new RetryingSender(at('chat-2', ben), back(ben));
@@ -116,7 +123,7 @@ describe('the barbershop behind its gateway', () => {
       fetch(`http://${shop.addressOf('chat-1')}/utilities/status`).catch(() => undefined);
     // The previous test killed this instance.
     await expect.poll(async () => (await status())?.status, { timeout: 15_000 }).toBe(202);
-    const at = (instance: string, by: User) =>
+    const at = (instance: string, by: TestUser) =>
       new RecordingChatClient(`ws://${shop.addressOf(instance)}/chat/${url.slice(-8)}?live=1`, by.headers);
     const [dying, other] = [at('chat-2', anna), at('chat-1', ben)];
     const there = () => other.heard.findLast(({ type }) => type === 'presence')?.user_ids;
@@ -127,6 +134,6 @@ describe('the barbershop behind its gateway', () => {
     await other.leave();
   }, 40_000);
 
-  changesAtGateway(stage);
-  refusalsAtGateway(stage);
+  changesGatewayAcceptance(stage);
+  refusalGatewayAcceptance(stage);
 });

@@ -1,14 +1,14 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Barbershop } from './testing/barbershop.ts';
 import { bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
-import type { User } from './testing/stage.ts';
+import type { TestUser } from './testing/stage.ts';
 
 it('of 200 customers who book one slot at once, exactly one succeeds', async () => {
   const shop = await Barbershop.start();
   onTestFinished(() => shop.stop(), 30_000);
   const { newBarber, newUser, book } = bookingShortcuts(() => ({ shop, isLab: false }));
   const barber = await newBarber();
-  const customers: User[] = [];
+  const customers: TestUser[] = [];
   while (customers.length < 200) customers.push(...(await Promise.all([newUser(), newUser()])));
   for (const hour of [9, 10, 11]) {
     const responses = await Promise.all(customers.map((each) => book(each, barber, bookingTimeAt(hour))));

@@ -2,9 +2,9 @@ import { ServiceProcess } from 'holdfast/service/testing';
 import { resolveTopology } from 'holdfast/topology';
 import { expect, it, onTestFinished } from 'vitest';
 import barbershop from './system.ts';
-import { openFixture, signUpAndSignIn } from './testing/stage.ts';
+import { openBarbershopFixture, signUpAndSignIn } from './testing/stage.ts';
 
-const stage = openFixture({ isLab: false });
+const stage = openBarbershopFixture({ isLab: false });
 
 it('trusts a gateway that is added later and sends it revocations', async () => {
   const { shop, anna, carl } = stage();

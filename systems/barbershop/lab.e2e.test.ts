@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { authenAtGateway } from './testing/authen-acceptance.ts';
+import { authenGatewayAcceptance } from './testing/authen-acceptance.ts';
 import { bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
-import { chatAtGateway } from './testing/chat-acceptance.ts';
-import { refusalsAtGateway } from './testing/refusal-acceptance.ts';
+import { chatGatewayAcceptance } from './testing/chat-acceptance.ts';
+import { refusalGatewayAcceptance } from './testing/refusal-acceptance.ts';
 import { serversAcceptance } from './testing/servers-acceptance.ts';
-import { openFixture } from './testing/stage.ts';
+import { openBarbershopFixture } from './testing/stage.ts';
 
 describe('the barbershop with AUTH=lab, which trusts X-User', () => {
-  const stage = openFixture({ isLab: true });
+  const stage = openBarbershopFixture({ isLab: true });
 
-  authenAtGateway(stage);
-  chatAtGateway(stage);
+  authenGatewayAcceptance(stage);
+  chatGatewayAcceptance(stage);
   serversAcceptance(stage);
 
   it('logs a warning in every service that authentication is off', () => {
@@ -29,5 +29,5 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
     await reaches(body.transaction_id, 'aborted');
   }, 30_000);
 
-  refusalsAtGateway(stage);
+  refusalGatewayAcceptance(stage);
 });

@@ -32,10 +32,13 @@ export interface UserDirectory<Who> {
   keys?(): Promise<PublicKeys>;
 }
 
-export type Identities<Who extends Caller> = ReturnType<typeof openIdentities<Who>>;
+export type IdentityVerifier<Who extends Caller> = ReturnType<typeof openIdentityVerifier<Who>>;
 
 /** Identifies users by their tokens, with the error messages that the barbershop's clients expect. */
-export function openIdentities<Who extends Caller>(context: ServiceContext, directory: UserDirectory<Who>) {
+export function openIdentityVerifier<Who extends Caller>(
+  context: ServiceContext,
+  directory: UserDirectory<Who>,
+) {
   const { name: service, calls, env, host, log } = context;
   const isLab = isLabMode(env);
   if (isLab) log.warn('AUTH=lab: ANY CLIENT may read and change all data, and say who they are.');

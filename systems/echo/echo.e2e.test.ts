@@ -1,13 +1,13 @@
 import { freePort, ServiceProcess, until } from 'holdfast/service/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type FakeA, startCannedServer, startHttp2Server } from './testing/fake-a.ts';
+import { type FakeServiceA, startCannedServer, startHttp2Server } from './testing/fake-a.ts';
 
 const serviceA = 'systems/echo/service-a/main.ts';
 const serviceB = 'systems/echo/service-b/main.ts';
 const registryMain = 'src/servers/registry/main.ts';
 const key = 'test-key-test-key-test-key-test-key';
 
-const running: (ServiceProcess | FakeA)[] = [];
+const running: (ServiceProcess | FakeServiceA)[] = [];
 
 afterEach(async () => {
   await Promise.all(
@@ -160,7 +160,7 @@ describe.each(ways)('B calls A over $via, found through $found', ({ via, found }
 });
 
 describe('B with an invalid response from A', () => {
-  async function through(via: string, fake: FakeA): Promise<Reply> {
+  async function through(via: string, fake: FakeServiceA): Promise<Reply> {
     running.push(fake);
     const env = { HOLDFAST_REGISTRY: 'none', SERVICE_A_URL: fake.address };
     const b = await start(serviceB, { args: ['--via', via], env });
@@ -208,7 +208,7 @@ describe('B with an invalid response from A', () => {
     expect(tookMs).toBeLessThan(1_000);
   });
 
-  it.each<[string, () => Promise<FakeA>, string]>([
+  it.each<[string, () => Promise<FakeServiceA>, string]>([
     [
       'HTTP 500',
       () => startHttp2Server((stream) => stream.respond({ ':status': 500 }, { endStream: true })),

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { runKeepAliveClients } from './testing/keep-alive.ts';
-import { grpcUntil, loadUntil, postUntil } from './testing/load.ts';
+import { grpcLoadUntil, loadUntil, postLoadUntil } from './testing/load.ts';
 import { RunningTopology } from './testing/topology.ts';
 
 let topology: RunningTopology | undefined;
@@ -22,8 +22,8 @@ describe('a rolling restart, B calling A over gRPC', () => {
     const restartA = running.restart('echo-a');
     const ofA = await Promise.all([
       loadUntil(viaGateway, 30, restartA),
-      postUntil(`${gateway}/echo-a/echo`, 20, restartA),
-      grpcUntil(gateway, 50, restartA),
+      postLoadUntil(`${gateway}/echo-a/echo`, 20, restartA),
+      grpcLoadUntil(gateway, 50, restartA),
       ...direct.map((url) => loadUntil(url, 25, restartA)),
       runKeepAliveClients(viaGateway, 1, restartA),
     ]);
@@ -31,7 +31,7 @@ describe('a rolling restart, B calling A over gRPC', () => {
     const restartB = running.restart('echo-b');
     const ofB = await Promise.all([
       loadUntil(viaGateway, 80, restartB),
-      postUntil(viaGateway, 20, restartB),
+      postLoadUntil(viaGateway, 20, restartB),
       runKeepAliveClients(viaGateway, 1, restartB),
     ]);
     await restartB;

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { runKeepAliveClients } from './testing/keep-alive.ts';
-import { loadUntil, postUntil } from './testing/load.ts';
+import { loadUntil, postLoadUntil } from './testing/load.ts';
 import type { LoadResult } from './testing/tally.ts';
 import { RunningTopology } from './testing/topology.ts';
 
@@ -31,7 +31,7 @@ it.each(['http', 'grpc'] as const)(
     const restarted = restartTenTimes(running, 'echo-a');
     const results = await Promise.all([
       loadUntil(`${gateway}/echo-b/call-echo`, 100, restarted),
-      postUntil(`${gateway}/echo-a/echo`, 50, restarted),
+      postLoadUntil(`${gateway}/echo-a/echo`, 50, restarted),
       ...running.addressesOf('echo-b').map((each) => loadUntil(`${each}/call-echo`, 75, restarted)),
     ]);
     await restarted;
@@ -49,7 +49,7 @@ it.each(['http', 'grpc'] as const)(
     const restarted = restartTenTimes(running, 'echo-b');
     const results = await Promise.all([
       loadUntil(`${gateway}/echo-b/call-echo`, 250, restarted),
-      postUntil(`${gateway}/echo-b/call-echo`, 50, restarted),
+      postLoadUntil(`${gateway}/echo-b/call-echo`, 50, restarted),
     ]);
     await restarted;
     expectNoFailure(results, 3_000);

@@ -1,8 +1,8 @@
 import { afterEach, expect, it } from 'vitest';
-import { Cluster } from './testing/cluster.ts';
+import { EchoTestCluster } from './testing/cluster.ts';
 import { loadUntil } from './testing/load.ts';
 
-let cluster: Cluster | undefined;
+let cluster: EchoTestCluster | undefined;
 
 afterEach(async () => {
   await cluster?.stop();
@@ -13,7 +13,7 @@ async function pass(ms: number): Promise<void> {
 }
 
 it('no request fails when the registry is down for 30 s at 200 requests/s', async () => {
-  const made = await Cluster.start('http');
+  const made = await EchoTestCluster.start('http');
   cluster = made;
   const stop = (async () => {
     await pass(1_000);
@@ -30,7 +30,7 @@ it('no request fails when the registry is down for 30 s at 200 requests/s', asyn
 it.each(['http', 'grpc'] as const)(
   'an instance killed with -9 every second for a minute over %s: no error',
   async (via) => {
-    const made = await Cluster.start(via);
+    const made = await EchoTestCluster.start(via);
     cluster = made;
     const stop = (async () => {
       const live = [...made.instances];

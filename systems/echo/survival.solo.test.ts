@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { Cluster } from './testing/cluster.ts';
+import { EchoTestCluster } from './testing/cluster.ts';
 import { loadUntil } from './testing/load.ts';
 
-let cluster: Cluster | undefined;
+let cluster: EchoTestCluster | undefined;
 
 afterEach(async () => {
   await cluster?.stop();
@@ -15,7 +15,7 @@ async function pass(ms: number): Promise<void> {
 // The soak test also covers HTTP.
 describe('over gRPC at 200 requests/s', () => {
   it('no request fails when two instances are killed with -9 in turn', async () => {
-    const made = await Cluster.start('grpc');
+    const made = await EchoTestCluster.start('grpc');
     cluster = made;
     const { failures, sent } = await loadUntil(made.callEcho, 200, killTwice(made));
     expect(failures).toEqual([]);
@@ -24,7 +24,7 @@ describe('over gRPC at 200 requests/s', () => {
 });
 
 /** Kills both instances in turn, restarting the first in between. */
-async function killTwice(made: Cluster): Promise<void> {
+async function killTwice(made: EchoTestCluster): Promise<void> {
   const [first, second] = made.instances;
   await pass(700);
   await first?.kill();
@@ -38,14 +38,14 @@ async function killTwice(made: Cluster): Promise<void> {
 describe('a registry outage', () => {
   // The outage outlasts the leases. The soak test uses 30 s.
   it('no request fails during a registry outage or after its restart', async () => {
-    const made = await Cluster.start('http');
+    const made = await EchoTestCluster.start('http');
     cluster = made;
     const { failures } = await loadUntil(made.callEcho, 200, registryAway(made, 8_000));
     expect(failures).toEqual([]);
   }, 60_000);
 });
 
-async function registryAway(made: Cluster, forMs: number): Promise<void> {
+async function registryAway(made: EchoTestCluster, forMs: number): Promise<void> {
   await made.registry.kill();
   await pass(forMs);
   await made.restartRegistry();

@@ -1,17 +1,17 @@
 import { type ExportedSpan, OtlpSink, ServiceProcess } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster } from './testing/cluster.ts';
+import { EchoTestCluster } from './testing/cluster.ts';
 
 /** The gateway, B and two instances of A: processes that export to the same sink. B calls A over gRPC. */
 describe('a request that is retried downstream', () => {
   let sink: OtlpSink;
-  let cluster: Cluster;
+  let cluster: EchoTestCluster;
   let gateway: ServiceProcess;
 
   beforeAll(async () => {
     sink = await OtlpSink.start();
     const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_TRACES_SAMPLER: 'parentbased_always_on' };
-    cluster = await Cluster.start('grpc', env);
+    cluster = await EchoTestCluster.start('grpc', env);
     const routes = [{ prefix: '/b', service: 'echo-b' }];
     gateway = await new ServiceProcess('src/servers/gateway/main.ts', {
       env: { ...cluster.env, HOLDFAST_ROUTES: JSON.stringify(routes) },

@@ -4,17 +4,17 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { freePort, until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Instance } from './testing/instance.ts';
+import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests the responses of a standalone store and of its plain routes. */
 
 let folder: string;
-let kvs: Instance;
+let kvs: KvsInstanceProcess;
 
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
-  kvs = await new Instance(await freePort(), { DATA_DIR: folder }).start();
+  kvs = await new KvsInstanceProcess(await freePort(), { DATA_DIR: folder }).start();
 }, limits.testMs);
 
 afterAll(async () => {
@@ -241,7 +241,7 @@ it(
 it(
   'a second instance on the same data folder exits with a one-line error',
   async () => {
-    const second = new Instance(await freePort(), { DATA_DIR: folder }).spawn();
+    const second = new KvsInstanceProcess(await freePort(), { DATA_DIR: folder }).spawn();
     expect(await second.ended()).toBe(1);
     expect(second.lines).toHaveLength(1);
   },
@@ -252,7 +252,7 @@ it('exits with a one-line error and creates no files when its port is in use', {
   timeout: limits.testMs,
 }, async () => {
   const data = path.join(folder, 'never');
-  const second = new Instance(kvs.port, { DATA_DIR: data }).spawn();
+  const second = new KvsInstanceProcess(kvs.port, { DATA_DIR: data }).spawn();
   expect(await second.ended()).toBe(1);
   expect(second.lines).toEqual([expect.stringMatching(/ ERROR .*Port \d+ is already in use/)]);
   await expect(access(data)).rejects.toThrow('ENOENT');

@@ -9,8 +9,8 @@ import { pathToFileURL } from 'node:url';
 import { freePort } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { Cluster } from './testing/cluster.ts';
-import { Instance } from './testing/instance.ts';
+import { KvsTestCluster } from './testing/cluster.ts';
+import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Runs the `holdfast kvs` commands against live replicas. */
@@ -20,10 +20,10 @@ const bin = path.join(root, 'src/cli/bin.mjs');
 
 const folders: string[] = [];
 let folder: string;
-let cluster: Cluster;
+let cluster: KvsTestCluster;
 
 beforeAll(async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   folder = await folderFor(cluster.replicas.map(({ port }) => port));
 }, limits.testMs);
 
@@ -110,12 +110,14 @@ it('shows and changes the view', { timeout: limits.testMs }, async () => {
 it('view explains its failure on a standalone store and on a proxy', {
   timeout: limits.testMs,
 }, async () => {
-  const alone = await new Instance(await freePort(), {}).start();
+  const alone = await new KvsInstanceProcess(await freePort(), {}).start();
   const ran = await kvs('view', '--replica', alone.address);
   await alone.kill();
   const err = `${alone.address} is a standalone store: it has no view.`;
   expect(ran).toEqual({ code: 1, out: '', err });
-  const proxy = await new Instance(await freePort(), { FORWARDING_ADDRESS: alone.address }).start();
+  const proxy = await new KvsInstanceProcess(await freePort(), {
+    FORWARDING_ADDRESS: alone.address,
+  }).start();
   const passed = await kvs('view', '--replica', proxy.address);
   await proxy.kill();
   expect(passed).toEqual({ code: 1, out: '', err: `${proxy.address}: Cannot forward request (503).` });

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort, until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { Cluster, get, metadataOf, put } from './testing/cluster.ts';
-import { Instance } from './testing/instance.ts';
+import { get, KvsTestCluster, put, responseCausalMetadataOf } from './testing/cluster.ts';
+import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests what is logged and served when a journal is corrupt. */
@@ -31,7 +31,7 @@ async function damage(folder: string, text: string): Promise<void> {
 
 it('a corrupt journal is logged and its intact part served', { timeout: limits.testMs }, async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
-  const kvs = await new Instance(await freePort(), { DATA_DIR: folder }).start();
+  const kvs = await new KvsInstanceProcess(await freePort(), { DATA_DIR: folder }).start();
   endings.push(async () => {
     await kvs.kill();
     await rm(folder, { recursive: true, force: true });
@@ -49,12 +49,12 @@ it('a corrupt journal is logged and its intact part served', { timeout: limits.t
 });
 
 it('a replica recovers corrupted records from its peers', { timeout: limits.testMs }, async () => {
-  const cluster = await Cluster.start(2);
+  const cluster = await KvsTestCluster.start(2);
   endings.push(() => cluster.stop());
-  const [first, second] = cluster.replicas as [Instance, Instance];
+  const [first, second] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
   let metadata: unknown = null;
   for (const key of ['before', 'hit-by-damage', 'after']) {
-    metadata = metadataOf(await put(first, key, 1, metadata));
+    metadata = responseCausalMetadataOf(await put(first, key, 1, metadata));
   }
   await until(async () => (await get(second, 'after', metadata)).status === 200, 'the second has it');
   await first.kill();

@@ -1,7 +1,7 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { Cluster, get, metadataOf, put, viewOf } from './testing/cluster.ts';
-import type { Instance } from './testing/instance.ts';
+import { fetchClusterView, get, KvsTestCluster, put, responseCausalMetadataOf } from './testing/cluster.ts';
+import type { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Replicas that die, come back, join and are removed. */
@@ -11,19 +11,19 @@ const joinedMs = 3_000;
 const backMs = 10_000;
 const keys = 300;
 
-let cluster: Cluster;
-let first: Instance;
-let second: Instance;
-let third: Instance;
+let cluster: KvsTestCluster;
+let first: KvsInstanceProcess;
+let second: KvsInstanceProcess;
+let third: KvsInstanceProcess;
 /** Causal metadata that covers all keys. */
 let metadata: unknown;
 
 beforeAll(async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   [first, second, third] = [cluster.at(0), cluster.at(1), cluster.at(2)];
   metadata = null;
   for (let count = 0; count < keys; count++) {
-    metadata = metadataOf(await put(first, `k${count}`, count, metadata));
+    metadata = responseCausalMetadataOf(await put(first, `k${count}`, count, metadata));
   }
 }, limits.testMs);
 
@@ -32,26 +32,29 @@ beforeEach(() => cluster.whole(), limits.testMs);
 afterAll(() => cluster?.stop());
 
 /** Returns whether each of `replicas` has exactly this view. */
-async function areViews(replicas: readonly Instance[], view: readonly Instance[]): Promise<boolean> {
-  const views = await Promise.all(replicas.map(viewOf));
+async function areViews(
+  replicas: readonly KvsInstanceProcess[],
+  view: readonly KvsInstanceProcess[],
+): Promise<boolean> {
+  const views = await Promise.all(replicas.map(fetchClusterView));
   const expected = String(view.map(({ address }) => address));
   return views.every((each) => String(each) === expected);
 }
 
 /** Starts a replica and returns how long it takes to appear in every view and have all data. */
-async function start(replica: Instance, token: unknown): Promise<number> {
+async function start(replica: KvsInstanceProcess, token: unknown): Promise<number> {
   // The clock starts after the process has loaded, since loading is not the store's time.
   await replica.start();
   const others = cluster.replicas.filter((each) => each !== replica);
   const isComplete = async (): Promise<boolean> => {
-    const views = await Promise.all([...others, replica].map(viewOf));
+    const views = await Promise.all([...others, replica].map(fetchClusterView));
     if (!views.every((view) => view.includes(replica.address))) return false;
     return (await get(replica, 'k0', token)).status === 200;
   };
   return until(isComplete, `${replica.address} is complete`);
 }
 
-async function expectAll(replica: Instance, token: unknown): Promise<void> {
+async function expectAll(replica: KvsInstanceProcess, token: unknown): Promise<void> {
   for (let count = 0; count < keys; count++) {
     expect((await get(replica, `k${count}`, token)).body.value).toBe(count);
   }
@@ -77,7 +80,7 @@ describe('a replica that dies', () => {
     async (disk) => {
       await third.kill();
       await until(() => areViews([first, second], [first, second]), 'the views are without it', goneMs);
-      const meanwhile = metadataOf(await put(first, disk, 1, metadata));
+      const meanwhile = responseCausalMetadataOf(await put(first, disk, 1, metadata));
       if (disk === 'an empty disk') await cluster.wipe(third);
       expect(await start(third, meanwhile)).toBeLessThan(joinedMs);
       await expectAll(third, meanwhile);
@@ -92,7 +95,7 @@ it('a replica at a new address catches up within 3 s of its start', {
   const joiner = await cluster.joiner();
   expect(await start(joiner, metadata)).toBeLessThan(joinedMs);
   await expectAll(joiner, metadata);
-  expect(await viewOf(second)).toEqual([...cluster.addresses, joiner.address]);
+  expect(await fetchClusterView(second)).toEqual([...cluster.addresses, joiner.address]);
   await joiner.stop();
 });
 
@@ -101,9 +104,13 @@ it('a replica that was removed stays out until it is added again or started agai
 }, async () => {
   const body = { 'socket-address': third.address };
   const isIn = async (): Promise<boolean> =>
-    (await Promise.all([first, second].map(viewOf))).every((view) => view.includes(third.address));
+    (await Promise.all([first, second].map(fetchClusterView))).every((view) =>
+      view.includes(third.address),
+    );
   const isOut = async (): Promise<boolean> =>
-    (await Promise.all([first, second].map(viewOf))).every((view) => !view.includes(third.address));
+    (await Promise.all([first, second].map(fetchClusterView))).every(
+      (view) => !view.includes(third.address),
+    );
 
   expect((await first.ask('DELETE', '/view', body)).status).toBe(200);
   await until(isOut, 'it is out');
@@ -116,7 +123,7 @@ it('a replica that was removed stays out until it is added again or started agai
   expect((await second.ask('PUT', '/view', body)).status).toBe(201);
   await until(isIn, 'it is in again', backMs);
   // Adding it only starts the rejoin, which is complete once it has the writes that it missed.
-  const written = metadataOf(await put(first, 'meanwhile', 1));
+  const written = responseCausalMetadataOf(await put(first, 'meanwhile', 1));
   const isBack = async (): Promise<boolean> => (await get(third, 'meanwhile', written)).status === 200;
   await until(isBack, 'it takes part again');
 

@@ -1,16 +1,16 @@
 import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Cluster, viewOf } from './testing/cluster.ts';
-import { Instance } from './testing/instance.ts';
+import { fetchClusterView, KvsTestCluster } from './testing/cluster.ts';
+import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests access control on replicas that have a cluster key. */
 
 const key = 'the-key-of-this-test';
-let cluster: Cluster;
+let cluster: KvsTestCluster;
 
 beforeAll(async () => {
-  cluster = await Cluster.start(2, { CLUSTER_KEY: key });
+  cluster = await KvsTestCluster.start(2, { CLUSTER_KEY: key });
 }, limits.testMs);
 
 afterAll(() => cluster?.stop());
@@ -23,11 +23,11 @@ it('a replica with a wrong or missing cluster key is refused, and both sides log
     const { port } = await cluster.joiner();
     const view = [...cluster.addresses, `127.0.0.1:${port}`].join(',');
     const environment = { SOCKET_ADDRESS: `127.0.0.1:${port}`, VIEW: view, CLUSTER_KEY: other };
-    const stranger = await new Instance(port, environment).start();
+    const stranger = await new KvsInstanceProcess(port, environment).start();
     strangers.push(stranger);
     await stranger.line(/peer refused/);
     await cluster.at(0).line(new RegExp(`peer refused.*${other === '' ? 'key-missing' : 'key-'}`));
-    expect(await viewOf(cluster.at(0))).toEqual(cluster.addresses);
+    expect(await fetchClusterView(cluster.at(0))).toEqual(cluster.addresses);
   }
   await Promise.all(strangers.map((stranger) => stranger.kill()));
 });
@@ -52,7 +52,7 @@ it('garbage after the link preamble closes only that connection', async () => {
 });
 
 it('a replica drains on SIGTERM despite open peer links', { timeout: limits.testMs }, async () => {
-  const [, second] = cluster.replicas as [Instance, Instance];
+  const [, second] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
   expect(await second.stop('SIGTERM')).toBe(0);
   expect(second.lines.at(-1)).toContain('stopped');
 });

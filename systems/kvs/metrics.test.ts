@@ -1,9 +1,9 @@
 import { OtlpSink } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { Cluster } from './testing/cluster.ts';
+import { KvsTestCluster } from './testing/cluster.ts';
 
 let sink: OtlpSink;
-let cluster: Cluster | undefined;
+let cluster: KvsTestCluster | undefined;
 
 afterEach(async () => {
   await cluster?.stop();
@@ -12,7 +12,7 @@ afterEach(async () => {
 
 it('a replica exports membership, replication and journal metrics', async () => {
   sink = await OtlpSink.start();
-  cluster = await Cluster.start(2, {
+  cluster = await KvsTestCluster.start(2, {
     OTEL_EXPORTER_OTLP_ENDPOINT: sink.url,
     OTEL_METRIC_EXPORT_INTERVAL: '200',
   });

@@ -5,21 +5,21 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { addKeyRoutes } from './replica/key-routes.ts';
 import { addStatelessRoutes } from './replica/plain-routes.ts';
 import { addViewRoutes } from './replica/view-routes.ts';
-import { Cluster } from './testing/cluster.ts';
+import { KvsTestCluster } from './testing/cluster.ts';
 import { contractViolationsOf, documentedResponses, documentedRoutes } from './testing/contract.ts';
-import { Instance } from './testing/instance.ts';
+import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Checks the OpenAPI document against live replicas. */
 
 const key = 'a-key-that-only-this-test-uses';
 
-let cluster: Cluster;
-let at: Instance;
+let cluster: KvsTestCluster;
+let at: KvsInstanceProcess;
 const seen = new Set<string>();
 
 beforeAll(async () => {
-  cluster = await Cluster.start(3, { CLUSTER_KEY: key });
+  cluster = await KvsTestCluster.start(3, { CLUSTER_KEY: key });
   at = cluster.at(0);
 }, limits.testMs);
 
@@ -102,7 +102,7 @@ it('every documented response occurs and matches its schema', {
 
 async function aloneThereIsNoView(): Promise<void> {
   const replica = at;
-  at = await new Instance(await freePort(), { CLUSTER_KEY: key }).start();
+  at = await new KvsInstanceProcess(await freePort(), { CLUSTER_KEY: key }).start();
   try {
     for (const method of ['GET', 'PUT', 'DELETE']) {
       expect((await ask(`${method} /view`, '/view')).status).toBe(404);

@@ -1,7 +1,14 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster, deleteKey, get, metadataOf, put, viewOf } from './testing/cluster.ts';
-import type { Instance } from './testing/instance.ts';
+import {
+  deleteKey,
+  fetchClusterView,
+  get,
+  KvsTestCluster,
+  put,
+  responseCausalMetadataOf,
+} from './testing/cluster.ts';
+import type { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests replicas during a network partition and after it heals. */
@@ -10,12 +17,12 @@ import { limits } from './testing/limits.ts';
 const goneMs = 6_000;
 const backMs = 10_000;
 
-let cluster: Cluster;
-let alone: Instance;
-let others: readonly [Instance, Instance];
+let cluster: KvsTestCluster;
+let alone: KvsInstanceProcess;
+let others: readonly [KvsInstanceProcess, KvsInstanceProcess];
 
 beforeAll(async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   alone = cluster.at(0);
   others = [cluster.at(1), cluster.at(2)];
 }, limits.testMs);
@@ -29,7 +36,7 @@ afterAll(() => cluster?.stop());
 
 /** Writes a key and returns its metadata once every replica covers it. */
 async function common(key: string, value: unknown): Promise<unknown> {
-  const metadata = metadataOf(await put(alone, key, value));
+  const metadata = responseCausalMetadataOf(await put(alone, key, value));
   for (const replica of others) {
     await until(async () => (await get(replica, key, metadata)).status === 200, `all have ${key}`);
   }
@@ -46,10 +53,10 @@ describe('a replica partitioned from all others', () => {
     for (let count = 0; count < 50; count++) {
       const startedMs = performance.now();
       const written = await put(alone, `k${count}`, count, metadata);
-      const read = await get(alone, `k${count}`, metadataOf(written));
+      const read = await get(alone, `k${count}`, responseCausalMetadataOf(written));
       latenciesMs.push(performance.now() - startedMs);
       expect([written.status, read.status]).toEqual([201, 200]);
-      metadata = metadataOf(read);
+      metadata = responseCausalMetadataOf(read);
     }
     // Use the median, since a busy machine slows single requests. Waiting for a peer would take 750 ms.
     expect(latenciesMs.sort((one, two) => one - two)[25]).toBeLessThan(500);
@@ -61,7 +68,7 @@ describe('a replica partitioned from all others', () => {
     await cluster.isolate(alone);
     const told = await alone.ask('PUT', '/kvs/copies', { value: 1, copies: 2 });
     expect(told).toMatchObject({ status: 202, body: { result: 'created', replication: 'unconfirmed' } });
-    expect((await get(alone, 'copies', metadataOf(told))).status).toBe(200);
+    expect((await get(alone, 'copies', responseCausalMetadataOf(told))).status).toBe(200);
   });
 
   it('a partitioned replica and its peers drop each other, then reconnect after healing', {
@@ -70,7 +77,10 @@ describe('a replica partitioned from all others', () => {
     await cluster.isolate(alone);
     const rest = others.map(({ address }) => address);
     const isApart = async (): Promise<boolean> => {
-      const [mine, ...theirs] = await Promise.all([viewOf(alone), ...others.map(viewOf)]);
+      const [mine, ...theirs] = await Promise.all([
+        fetchClusterView(alone),
+        ...others.map(fetchClusterView),
+      ]);
       return String(mine) === alone.address && theirs.every((view) => String(view) === String(rest));
     };
     await until(isApart, 'each side sees itself alone', goneMs);
@@ -86,7 +96,7 @@ describe('a healed partition', () => {
     const [b] = others;
     const before = await common('x', 'old');
     await cluster.isolateForLong(alone);
-    const after = metadataOf(await put(alone, 'x', 'new', before));
+    const after = responseCausalMetadataOf(await put(alone, 'x', 'new', before));
     await cluster.heal();
     const healedMs = performance.now();
     let stale = 0;
@@ -113,12 +123,16 @@ describe('a healed partition', () => {
     const base = await common('both', 0);
     expect((await put(alone, 'deleted', 1, base)).status).toBe(201);
     await cluster.isolateForLong(alone);
-    const left = metadataOf(await put(alone, 'left', 1, metadataOf(await put(alone, 'both', 'a', base))));
+    const left = responseCausalMetadataOf(
+      await put(alone, 'left', 1, responseCausalMetadataOf(await put(alone, 'both', 'a', base))),
+    );
     expect((await deleteKey(alone, 'deleted', left)).status).toBe(200);
-    const right = metadataOf(await put(b, 'right', 2, metadataOf(await put(b, 'both', 'b', base))));
+    const right = responseCausalMetadataOf(
+      await put(b, 'right', 2, responseCausalMetadataOf(await put(b, 'both', 'b', base))),
+    );
     // A write that one replica refuses for missing dependencies still reaches it later by replication.
     expect((await put(alone, 'refused', 1, right)).status).toBe(503);
-    const refused = metadataOf(await put(b, 'refused', 1, right));
+    const refused = responseCausalMetadataOf(await put(b, 'refused', 1, right));
     const member = { 'socket-address': '127.0.0.1:1' };
     expect((await alone.ask('PUT', '/view', member)).status).toBe(201);
     await cluster.heal();

@@ -8,19 +8,21 @@ import {
 import { createServer, type Server } from 'node:net';
 import { freePort } from 'holdfast/service/testing';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { Instance } from './testing/instance.ts';
+import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests an instance in forwarding mode. */
 
 let mainPort: number;
-let main: Instance | undefined;
-let proxy: Instance;
+let main: KvsInstanceProcess | undefined;
+let proxy: KvsInstanceProcess;
 let stub: Server | undefined;
 
 beforeAll(async () => {
   mainPort = await freePort();
-  proxy = await new Instance(await freePort(), { FORWARDING_ADDRESS: `127.0.0.1:${mainPort}` }).start();
+  proxy = await new KvsInstanceProcess(await freePort(), {
+    FORWARDING_ADDRESS: `127.0.0.1:${mainPort}`,
+  }).start();
   return async () => {
     await Promise.all([main?.kill(), proxy.kill()]);
   };
@@ -87,7 +89,7 @@ it('the proxy serves /health and /ready itself', async () => {
 });
 
 it('the proxy forwards requests and relays the responses', { timeout: limits.testMs }, async () => {
-  main = await new Instance(mainPort, {}).start();
+  main = await new KvsInstanceProcess(mainPort, {}).start();
   const asked: readonly (readonly [string, string, unknown?])[] = [
     ['PUT', '/kvs/a%2Fb%20%3F', { value: { n: 1 } }],
     ['GET', '/kvs/a%2Fb%20%3F'],

@@ -1,14 +1,14 @@
 import { type ServiceResponse, until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster, deleteKey, get, metadataOf, put } from './testing/cluster.ts';
+import { deleteKey, get, KvsTestCluster, put, responseCausalMetadataOf } from './testing/cluster.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests the responses of three healthy replicas. */
 
-let cluster: Cluster;
+let cluster: KvsTestCluster;
 
 beforeAll(async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
 }, limits.testMs);
 
 afterAll(() => cluster?.stop());
@@ -29,17 +29,17 @@ describe('a key on several replicas', () => {
   it('a key is created, replaced, read and deleted in causal order on any replica', async () => {
     const created = await covered(() => put(cluster.at(0), 'a', { n: 1 }));
     expect(created).toMatchObject({ status: 201, body: { result: 'created' } });
-    const found = await covered(() => get(cluster.at(1), 'a', metadataOf(created)));
+    const found = await covered(() => get(cluster.at(1), 'a', responseCausalMetadataOf(created)));
     expect(found).toMatchObject({ status: 200, body: { result: 'found', value: { n: 1 } } });
-    const replaced = await covered(() => put(cluster.at(2), 'a', null, metadataOf(found)));
+    const replaced = await covered(() => put(cluster.at(2), 'a', null, responseCausalMetadataOf(found)));
     expect(replaced).toMatchObject({ status: 200, body: { result: 'replaced' } });
-    const again = await covered(() => get(cluster.at(0), 'a', metadataOf(replaced)));
+    const again = await covered(() => get(cluster.at(0), 'a', responseCausalMetadataOf(replaced)));
     expect(again.text).toMatch(/^\{"result":"found","value":null,"causal-metadata":"[\w-]+"\}$/);
-    const deleted = await covered(() => deleteKey(cluster.at(1), 'a', metadataOf(again)));
+    const deleted = await covered(() => deleteKey(cluster.at(1), 'a', responseCausalMetadataOf(again)));
     expect(deleted).toMatchObject({ status: 200, body: { result: 'deleted' } });
-    const gone = await covered(() => get(cluster.at(2), 'a', metadataOf(deleted)));
+    const gone = await covered(() => get(cluster.at(2), 'a', responseCausalMetadataOf(deleted)));
     expect(gone).toMatchObject({ status: 404, body: { error: 'Key does not exist' } });
-    const twice = await covered(() => deleteKey(cluster.at(2), 'a', metadataOf(gone)));
+    const twice = await covered(() => deleteKey(cluster.at(2), 'a', responseCausalMetadataOf(gone)));
     expect(twice).toMatchObject({ status: 404, body: { error: 'Key does not exist' } });
     for (const { body } of [created, found, replaced, again, deleted, gone, twice]) {
       expect(body['causal-metadata']).toMatch(/^[\w-]+$/);
@@ -55,7 +55,7 @@ describe('a key on several replicas', () => {
   });
 
   it('takes metadata from a header, but prefers that of the body', async () => {
-    const token = String(metadataOf(await put(cluster.at(0), 'header', 1)));
+    const token = String(responseCausalMetadataOf(await put(cluster.at(0), 'header', 1)));
     const headers = { 'causal-metadata': token };
     const byHeader = () => cluster.at(1).ask('GET', '/kvs/header', undefined, headers);
     expect((await covered(byHeader)).status).toBe(200);
@@ -112,13 +112,13 @@ describe('a key listing', () => {
   it('a key listing is paginated in key order and returns the causal metadata', async () => {
     let metadata: unknown = null;
     for (const key of ['list/c', 'list/a', 'list/b', 'lisz']) {
-      metadata = metadataOf(await put(cluster.at(0), key, 1, metadata));
+      metadata = responseCausalMetadataOf(await put(cluster.at(0), key, 1, metadata));
     }
     const list = (query: string) =>
       cluster.at(1).ask('GET', `/kvs?${query}`, { 'causal-metadata': metadata });
     const first = await covered(() => list('prefix=list/&limit=2'));
     expect(first).toMatchObject({ status: 200, body: { keys: ['list/a', 'list/b'], next: 'list/b' } });
-    expect(metadataOf(first)).toBe(metadata);
+    expect(responseCausalMetadataOf(first)).toBe(metadata);
     const second = await list('prefix=list/&limit=2&after=list%2Fb');
     expect(second.body).toMatchObject({ keys: ['list/c'], next: null });
     expect((await cluster.at(1).ask('GET', '/kvs', { 'causal-metadata': 'forged' })).status).toBe(503);

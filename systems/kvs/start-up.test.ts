@@ -1,6 +1,6 @@
 import { freePort } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { Instance } from './testing/instance.ts';
+import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 const logLoads = `import { registerHooks } from 'node:module';
@@ -10,7 +10,7 @@ it(
   'a replica loads no client, schema compiler or registry store',
   async () => {
     const port = await freePort();
-    const replica = await new Instance(port, {
+    const replica = await new KvsInstanceProcess(port, {
       SOCKET_ADDRESS: `127.0.0.1:${port}`,
       VIEW: `127.0.0.1:${port}`,
       DATA_DIR: ':memory:',

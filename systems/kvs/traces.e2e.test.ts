@@ -1,9 +1,9 @@
 import { OtlpSink } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { Cluster } from './testing/cluster.ts';
+import { KvsTestCluster } from './testing/cluster.ts';
 
 let sink: OtlpSink;
-let cluster: Cluster | undefined;
+let cluster: KvsTestCluster | undefined;
 
 afterEach(async () => {
   await cluster?.stop();
@@ -13,7 +13,7 @@ afterEach(async () => {
 it('the trace of a write shows the replica that confirmed the second copy', async () => {
   sink = await OtlpSink.start();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_TRACES_SAMPLER: 'always_on' };
-  cluster = await Cluster.start(2, env);
+  cluster = await KvsTestCluster.start(2, env);
   const put = (key: string, copies: number) =>
     cluster?.at(0).ask('PUT', `/kvs/${key}`, { value: 1, copies, 'causal-metadata': null });
   // Replication that no request waits for is not traced.

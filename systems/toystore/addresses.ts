@@ -1,6 +1,6 @@
 import { type VariablesOf, variable } from 'holdfast/service';
 
-export const catalogService = 'toystore-catalog';
+export const catalogServiceName = 'toystore-catalog';
 
 const host = variable.host().optional();
 const port = variable.integer(1, 65_535).optional();

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { type ExportedPoint, OtlpSink } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { Toystore } from './testing/toystore.ts';
+import { ToystoreUnderTest } from './testing/toystore.ts';
 
 let sink: OtlpSink;
-let store: Toystore | undefined;
+let store: ToystoreUnderTest | undefined;
 
 afterEach(async () => {
   await store?.stop();
@@ -14,7 +14,7 @@ afterEach(async () => {
 it('exports leadership, lag and cache metrics, all of them documented', async () => {
   sink = await OtlpSink.start();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_METRIC_EXPORT_INTERVAL: '200' };
-  store = await Toystore.start({ env });
+  store = await ToystoreUnderTest.start({ env });
   const named = (name: string) => (point: ExportedPoint) => point.name === `holdfast.${name}`;
   const leading = await sink.find(({ points }) =>
     points.find((point) => named('log.leading')(point) && point.value === 1),

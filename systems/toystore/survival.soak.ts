@@ -3,16 +3,18 @@ import { Prng } from 'holdfast/std';
 import { afterEach, beforeEach, expect, inject, it } from 'vitest';
 import { auditOrders } from './testing/audit.ts';
 import { Customers } from './testing/customers.ts';
-import { Toystore } from './testing/toystore.ts';
+import { ToystoreUnderTest } from './testing/toystore.ts';
 import { injectFaultsPeriodically, killAndRestart, pauseFault } from './testing/trouble.ts';
 
 const catalogKills = inject('isFull') ? 100 : 20;
 
 const toys = ['Tux', 'Uno', 'Lego'];
-let store: Toystore;
+let store: ToystoreUnderTest;
 
 beforeEach(async () => {
-  store = await Toystore.start({ toys: Object.fromEntries(toys.map((name) => [name, 10_000_000])) });
+  store = await ToystoreUnderTest.start({
+    toys: Object.fromEntries(toys.map((name) => [name, 10_000_000])),
+  });
 });
 
 afterEach(() => store.stop());

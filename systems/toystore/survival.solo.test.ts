@@ -3,17 +3,17 @@ import { afterEach, expect, it } from 'vitest';
 import { auditOrders } from './testing/audit.ts';
 import { Customers } from './testing/customers.ts';
 import { limits } from './testing/limits.ts';
-import { Toystore } from './testing/toystore.ts';
+import { ToystoreUnderTest } from './testing/toystore.ts';
 import { injectFaultsPeriodically, killAndRestart } from './testing/trouble.ts';
 
-let store: Toystore | undefined;
+let store: ToystoreUnderTest | undefined;
 
 afterEach(() => store?.stop());
 
 it(
   'no order fails when a replica, mostly the leader, is killed with -9 every 5 s',
   async ({ annotate }) => {
-    const made = await Toystore.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
+    const made = await ToystoreUnderTest.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
     store = made;
     const customers = new Customers(made, ['Tux', 'Uno']);
     await injectFaultsPeriodically(made, {

@@ -1,6 +1,6 @@
 import { defineSystem } from 'holdfast/topology';
 import { buyCommand, loadCommand, orderCommand, toysCommand } from './commands.ts';
-import { Toystore, timeoutMs } from './front-end/contract.ts';
+import { ToystoreApi, timeoutMs } from './front-end/contract.ts';
 
 export default defineSystem({
   name: 'toystore',
@@ -18,7 +18,7 @@ export default defineSystem({
       env: { ORDER_ADDRESS: '{address}', ORDER_ADDRESSES: '{addresses}' },
       deploy: { volumeGiB: 10 },
     },
-    toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100, api: Toystore },
+    toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100, api: ToystoreApi },
   },
   // The contract adds a route for each operation. This route forwards the aliases and the page.
   routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs }],

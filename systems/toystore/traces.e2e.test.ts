@@ -1,10 +1,10 @@
 import { type ExportedSpan, OtlpSink, ServiceProcess } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
-import { Toystore } from './testing/toystore.ts';
+import { ToystoreUnderTest } from './testing/toystore.ts';
 
 let sink: OtlpSink;
-let store: Toystore | undefined;
+let store: ToystoreUnderTest | undefined;
 let gateway: ServiceProcess | undefined;
 
 afterEach(async () => {
@@ -16,7 +16,7 @@ afterEach(async () => {
 it('an order is one trace, from the gateway to the catalog', { timeout: limits.testMs }, async () => {
   sink = await OtlpSink.start();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_TRACES_SAMPLER: 'parentbased_always_on' };
-  store = await Toystore.start({ env });
+  store = await ToystoreUnderTest.start({ env });
   // The test gateway resolves the service `up` to UPSTREAM.
   gateway = await new ServiceProcess('src/servers/gateway/testing/main.ts', {
     env: {

@@ -1,7 +1,7 @@
 import type { Host } from 'holdfast/host';
 import type { Simulation } from 'holdfast/simulator';
 import type { CatalogResult as OrderVerdict } from '../../../systems/toystore/order/core/events.ts';
-import type { Catalog } from '../../../systems/toystore/order/order-replica.ts';
+import type { CatalogClient } from '../../../systems/toystore/order/order-replica.ts';
 import {
   type CatalogRequest,
   type CatalogResponse,
@@ -15,7 +15,7 @@ const repeatMs = 400;
 const patienceMs = 5_000;
 
 /** One process's client of the catalog. */
-export class SimulatedCatalogClient implements Catalog {
+export class SimulatedCatalogClient implements CatalogClient {
   readonly #simulation: Simulation;
   readonly #host: Host;
   readonly #name: string;
@@ -54,12 +54,12 @@ export class SimulatedCatalogClient implements Catalog {
     send();
   }
 
-  readonly take: Catalog['take'] = ({ request, name, quantity, settledBelow }, done) => {
+  readonly take: CatalogClient['take'] = ({ request, name, quantity, settledBelow }, done) => {
     const order = { id: request, name, quantity, settledBelow };
     this.ask({ kind: 'take', order }, (answer) => done(verdictIn(answer)));
   };
 
-  readonly release: Catalog['release'] = (request, done) => {
+  readonly release: CatalogClient['release'] = (request, done) => {
     this.ask({ kind: 'release', request }, (answer) => {
       const isDone = answer !== undefined && answer.kind !== 'unwritten';
       done({ kind: isDone ? 'released' : 'unanswered' });

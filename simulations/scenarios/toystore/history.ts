@@ -2,7 +2,7 @@ import { type Append, checkLog, type FinalLog, type NumberRead } from 'holdfast/
 import type { Simulation } from 'holdfast/simulator';
 import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import type { Order } from '../../../systems/toystore/order/core/orders.ts';
-import { digestOf } from '../../../systems/toystore/order/digest.ts';
+import { idempotencyDigestOf } from '../../../systems/toystore/order/digest.ts';
 import type { OrderOutcome } from './order-line.ts';
 import { StockReadChecker } from './stock-seen.ts';
 
@@ -97,7 +97,9 @@ export class ShopHistory {
   }
 
   #finalOf(replica: string, book: OrderBook): FinalLog {
-    const keys = new Map([...this.#purchases.keys()].map((key) => [book.orderWith(digestOf(key)), key]));
+    const keys = new Map(
+      [...this.#purchases.keys()].map((key) => [book.orderWith(idempotencyDigestOf(key)), key]),
+    );
     const entries = Array.from({ length: book.orders.length }, (_, number) => {
       const { name, quantity } = book.orders.at(number) as Order;
       return { number, content: textOf({ key: keys.get(number) ?? 'no key', name, quantity }) };

@@ -4,7 +4,7 @@ import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import type { OrderResult } from '../../../systems/toystore/order/core/events.ts';
 import type {
-  FindResult,
+  FindOrderResult,
   OrderReplica,
   PurchaseRequest,
 } from '../../../systems/toystore/order/order-replica.ts';
@@ -25,7 +25,7 @@ export type OrderServiceRequest =
   | { readonly kind: 'find'; readonly number: number };
 
 export interface OrderReply {
-  readonly answer: OrderResult | FindResult;
+  readonly answer: OrderResult | FindOrderResult;
   /** The leader, as far as this replica knows. */
   readonly leader: string | undefined;
 }
@@ -140,7 +140,7 @@ export class SimulatedReplica {
 
 function serveOrders(host: Host, log: ReplicatedLog, replica: OrderReplica, watch: ReplicaChecker): void {
   serve<OrderServiceRequest, OrderReply>(host, orderPort, (question, reply) => {
-    const tell = (answer: OrderResult | FindResult): void => {
+    const tell = (answer: OrderResult | FindOrderResult): void => {
       const { leader } = log.status();
       reply({ answer, leader: leader && replicaName(leader.id) });
     };

@@ -3,7 +3,7 @@ import type { Json, OutputOf, Schema } from '../../foundation/schema/index.ts';
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
 /** An expected failure with a status of its own, from 400 to 499. */
-export interface Failure {
+export interface DeclaredFailure {
   readonly status: number;
   readonly data?: Schema | undefined;
 }
@@ -35,7 +35,7 @@ export interface Operation {
   /** The status of a success or a redirect. Given a list, the handler chooses one, by default the first. */
   readonly status?: number | readonly number[] | undefined;
   /** The expected failures by name, each with the schema of its data, and optionally a status. */
-  readonly errors?: Readonly<Record<string, Schema | Failure>> | undefined;
+  readonly errors?: Readonly<Record<string, Schema | DeclaredFailure>> | undefined;
   /** The status for input that does not match its schema. The default is the API's, or 400. */
   readonly invalidStatus?: number | undefined;
   /** An object schema of the request's headers. */
@@ -87,7 +87,7 @@ export interface Operation {
   readonly summary?: string | undefined;
 }
 
-export type Operations = Readonly<Record<string, Operation>>;
+export type OperationsByName = Readonly<Record<string, Operation>>;
 
 /** Where a request carries the credential that the service's `authenticate` reads. */
 export type Credential =
@@ -126,7 +126,7 @@ export interface Binding {
 }
 
 /** The contract of a service. */
-export interface Api<Ops extends Operations = Operations> extends ApiOptions {
+export interface Api<Ops extends OperationsByName = OperationsByName> extends ApiOptions {
   /** The name of the service. */
   readonly name: string;
   readonly operations: Ops;
@@ -134,7 +134,7 @@ export interface Api<Ops extends Operations = Operations> extends ApiOptions {
 }
 
 /** The schema of the data of a declared failure. */
-export type DataOf<Declared> = Declared extends Schema
+export type FailureDataOf<Declared> = Declared extends Schema
   ? Declared
   : Declared extends { readonly data: infer Data }
     ? Data
@@ -161,8 +161,8 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
   name: string,
   operations: Ops & Keyed<Inputs> & Positioned<Items>,
   options?: ApiOptions,
-): Api<Extract<Ops, Operations>> {
-  const bindings = Object.entries(operations as Operations).map(([name, operation]): Binding => {
+): Api<Extract<Ops, OperationsByName>> {
+  const bindings = Object.entries(operations as OperationsByName).map(([name, operation]): Binding => {
     const { http, auth = 'none', idempotent, idempotencyKey, upload, inputIn } = operation;
     const [method = '', path = ''] = (http ?? `POST /rpc/${name}`).split(' ');
     const params = [...path.matchAll(/:(\w+)/g)].map(([, param = '']) => param);
@@ -184,7 +184,7 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
     };
   });
 
-  return { ...options, name, operations: operations as Extract<Ops, Operations>, bindings };
+  return { ...options, name, operations: operations as Extract<Ops, OperationsByName>, bindings };
 }
 
 /** @internal The paths that Holdfast itself serves on every service. */

@@ -4,7 +4,7 @@ import {
   type ApiOptions,
   type Binding,
   bindApi,
-  type Failure,
+  type DeclaredFailure,
   type FileLimits,
   failureDataSchemaOf,
   isRedirect,
@@ -165,7 +165,7 @@ function routeProblem({ name, path, params, auth, operation }: Binding): string 
   return unknownOption(operation, operationOptions);
 }
 
-const hasStatus = (declared: unknown): declared is Failure =>
+const hasStatus = (declared: unknown): declared is DeclaredFailure =>
   !isSchema(declared) && 'status' in Object(declared);
 
 function schemaProblem(operation: Operation): string | undefined {

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { hash32 } from '../../foundation/std/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
-import { books, participant, shop } from './testing/bank.ts';
+import { bookkeepingFixture, participantFixture, shopFixture } from './testing/bank.ts';
 import { startServices } from './testing/index.ts';
 
 const seeds = process.env.SEED === undefined ? [1, 2, Date.now() % 1_000_000] : [Number(process.env.SEED)];
@@ -76,11 +76,11 @@ async function disrupt(world, cluster, startShop) {
   await first.start();
   await promote(first);
   losses[1].endMs = Date.now();
-  for (const name of ['a', 'b']) await services.start(participant(name));
+  for (const name of ['a', 'b']) await services.start(participantFixture(name));
   await startShop(2);
   // Before the consumer restarts, the restored producer gets time to publish past the consumer's position.
   await sleep(6_000);
-  await services.start(books);
+  await services.start(bookkeepingFixture);
 }
 
 async function check({ services, provider, losses, told }, ask) {
@@ -142,11 +142,14 @@ it.each(seeds)(
     // The consumer has its own database, which loses nothing.
     const places = [await newSqlite()];
     const options = { database: async () => places.shift() ?? shared, env: { LOG_LEVEL: 'silent' } };
-    await using services = await startServices([books, participant('a'), participant('b')], options);
+    await using services = await startServices(
+      [bookkeepingFixture, participantFixture('a'), participantFixture('b')],
+      options,
+    );
     const world = { seed, services, provider: new Map(), told: [], losses: [], instances: [], release: 1 };
     const startShop = async (release) => {
       const instances = [];
-      for (const _ of [1, 2]) await services.start(shop(release, world.provider, instances));
+      for (const _ of [1, 2]) await services.start(shopFixture(release, world.provider, instances));
       Object.assign(world, { instances, release });
     };
     await startShop(1);

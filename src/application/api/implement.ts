@@ -12,7 +12,7 @@ import type {
   Handlers,
   MiddlewareChain,
   MiddlewareContext,
-  Without,
+  OmitIfPresent,
 } from './server/context.ts';
 import type { AuthenticationRequest } from './server/exchange.ts';
 import type { Notifications } from './server/notifications.ts';
@@ -42,7 +42,7 @@ export type Scope<
   Sagas = None,
   State = undefined,
 > = ServiceContext<Tables, VariablesOf<Env>> &
-  Clients<Uses> & { readonly sagas: TransactionClients<Sagas> } & Without<
+  Clients<Uses> & { readonly sagas: TransactionClients<Sagas> } & OmitIfPresent<
     { readonly state: State; readonly notifications: Notifications } & Guarded<Tables>,
     keyof Uses
   >;
@@ -75,7 +75,7 @@ export interface Implementation<
   /** Builds the `state` of every context, once, before any handler runs. */
   start?(
     context: NoInfer<
-      ServiceContext<Tables, VariablesOf<Env>> & Clients<Uses> & Without<Guarded<Tables>, keyof Uses>
+      ServiceContext<Tables, VariablesOf<Env>> & Clients<Uses> & OmitIfPresent<Guarded<Tables>, keyof Uses>
     >,
   ): State | Promise<State>;
   /** Releases the state, after the last handler has ended. */
@@ -92,7 +92,7 @@ export interface Implementation<
   readonly authorize?: Authorizers<NoInfer<A>, NoInfer<Who>>;
   /** Wraps every handler. The first entry is the outermost. */
   readonly middleware?: MiddlewareChain<
-    NoInfer<Scope<Uses, Tables, Env, Sagas, State> & Without<MiddlewareContext<Who>, keyof Uses>>,
+    NoInfer<Scope<Uses, Tables, Env, Sagas, State> & OmitIfPresent<MiddlewareContext<Who>, keyof Uses>>,
     A1,
     A2,
     A3,

@@ -1,10 +1,10 @@
 import type { Schema } from '../../foundation/schema/index.ts';
 import {
   arraySchemaOf,
-  choicesOf,
   type JsonSchema,
   jsonSchemaOf,
   jsonTypesOf,
+  schemaAlternativesOf,
 } from './openapi/json-schema.ts';
 
 /**
@@ -21,28 +21,32 @@ export const urlTextOf = (value: unknown): string =>
 export type UrlReader = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
 
 /** Creates the reader of a URL's fields. `isPartial` means that the remaining fields are in the body. */
-export function urlReader(schema: Schema, isPartial: boolean): UrlReader {
+export function createUrlReader(schema: Schema, isPartial: boolean): UrlReader {
   const root = jsonSchemaOf(schema, 'input') ?? {};
 
-  const branches = choicesOf(root, root).map(({ properties = {}, required = [], additionalProperties }) => {
-    const converters = new Map(
-      Object.entries(properties).map(([name, each]) => [name, urlValueConverter(each, root)]),
-    );
-    const otherSchema = typeof additionalProperties === 'object' ? { ...additionalProperties } : {};
-    const other = urlValueConverter(otherSchema, root);
+  const branches = schemaAlternativesOf(root, root).map(
+    ({ properties = {}, required = [], additionalProperties }) => {
+      const converters = new Map(
+        Object.entries(properties).map(([name, each]) => [name, urlValueConverter(each, root)]),
+      );
+      const otherSchema = typeof additionalProperties === 'object' ? { ...additionalProperties } : {};
+      const other = urlValueConverter(otherSchema, root);
 
-    // Clients omit the parameter for an empty list, and generated clients also omit it for null. A missing
-    // required field therefore defaults to an empty list or to null, unless the field may be in the body.
-    const defaulted = isPartial ? [] : required;
-    const lists = defaulted.filter((name) => arraySchemaOf(properties[name] ?? {}, root));
-    const nullable = defaulted.filter((name) => jsonTypesOf(properties[name] ?? {}, root).includes('null'));
+      // Clients omit the parameter for an empty list, and generated clients also omit it for null. A missing
+      // required field therefore defaults to an empty list or to null, unless the field may be in the body.
+      const defaulted = isPartial ? [] : required;
+      const lists = defaulted.filter((name) => arraySchemaOf(properties[name] ?? {}, root));
+      const nullable = defaulted.filter((name) =>
+        jsonTypesOf(properties[name] ?? {}, root).includes('null'),
+      );
 
-    return (texts: Parameters<UrlReader>[0]) => [
-      ...nullable.map((name) => [name, null]),
-      ...lists.map((name) => [name, []]),
-      ...Object.entries(texts).map(([name, text]) => [name, (converters.get(name) ?? other)(text)]),
-    ];
-  });
+      return (texts: Parameters<UrlReader>[0]) => [
+        ...nullable.map((name) => [name, null]),
+        ...lists.map((name) => [name, []]),
+        ...Object.entries(texts).map(([name, text]) => [name, (converters.get(name) ?? other)(text)]),
+      ];
+    },
+  );
 
   return (texts) => branches.map((fieldsOf) => Object.fromEntries(fieldsOf(texts)));
 }

@@ -12,7 +12,7 @@ export interface BackoffPolicy {
 }
 
 /** Returns the pause before the next attempt: exponential backoff, or the error's Retry-After if longer. */
-export function pauseMsAfter(
+export function retryDelayMs(
   { earlierCount, error }: { readonly earlierCount: number; readonly error: unknown },
   policy: BackoffPolicy,
   { clock, random }: Pick<Host, 'clock' | 'random'>,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Batcher } from './batcher.ts';
+import { RowBatcher } from './batcher.ts';
 
 /** A batcher whose writes take `writeMs` on a clock that moves only in `runTimer`. */
 function stage(writeMs) {
@@ -7,7 +7,7 @@ function stage(writeMs) {
   const timers = [];
   const batches = [];
   const clock = { nowMs: () => nowMs, setTimer: (delayMs, fire) => timers.push({ delayMs, fire }) };
-  const batcher = new Batcher(clock, async (rows) => {
+  const batcher = new RowBatcher(clock, async (rows) => {
     nowMs += writeMs;
     batches.push(rows.map(({ id }) => id).join(''));
     return new Set(rows.map(({ id }) => id));

@@ -15,7 +15,7 @@ interface Entry<Row> {
 }
 
 /** Group commit: the rows that arrive while one statement is in flight go into the next one together. */
-export class Batcher<Row extends { readonly id: string }> {
+export class RowBatcher<Row extends { readonly id: string }> {
   readonly #clock: Clock;
   readonly #write: (rows: readonly Row[]) => Promise<ReadonlySet<string>>;
   readonly #queue: Entry<Row>[] = [];

@@ -1,14 +1,14 @@
 /** Retries, polling, batching and draining for background work: jobs, event consumers and sagas. */
 
-export { type BackoffPolicy, pauseMsAfter, retryAfterMsOf } from './backoff.ts';
-export { Batcher } from './batcher.ts';
+export { type BackoffPolicy, retryAfterMsOf, retryDelayMs } from './backoff.ts';
+export { RowBatcher } from './batcher.ts';
 export { type Drainable, drainWithService } from './drain.ts';
 export {
-  checkHandler,
+  checkHandlerOptions,
   checkWholeNumber,
-  refuseDefinition,
   sharesTransaction,
+  throwInvalidDefinition,
   unknownOptions,
 } from './options.ts';
-export { Poller } from './poller.ts';
+export { BackgroundPoller } from './poller.ts';
 export { settlesWithin } from './settles.ts';

@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 
 /** Throws the error for a mistake in the definition of a job, a consumer or a step. */
-export function refuseDefinition(text: string): never {
+export function throwInvalidDefinition(text: string): never {
   throw new HoldfastError('invalid_argument', text);
 }
 
@@ -15,7 +15,7 @@ export function unknownOptions(subject: string, given: object, known: readonly s
 /** Refuses a value that is not a whole number within the bounds. */
 export function checkWholeNumber(what: string, value: number, max: number, min = 1): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
-  return refuseDefinition(`${what} must be a whole number from ${min} to ${max}, not ${value}.`);
+  return throwInvalidDefinition(`${what} must be a whole number from ${min} to ${max}, not ${value}.`);
 }
 
 interface HandlerOptions {
@@ -25,13 +25,16 @@ interface HandlerOptions {
 }
 
 /** Checks the options `handle`, `effect` and `shareTransaction` of a job or a consumer. */
-export function checkHandler(subject: string, { handle, effect, shareTransaction }: HandlerOptions): void {
+export function checkHandlerOptions(
+  subject: string,
+  { handle, effect, shareTransaction }: HandlerOptions,
+): void {
   const hasOneFunction = typeof (handle ?? effect) === 'function' && !(handle && effect);
-  if (!hasOneFunction) refuseDefinition(`${subject} needs either handle or effect.`);
+  if (!hasOneFunction) throwInvalidDefinition(`${subject} needs either handle or effect.`);
 
   const cannotShare = typeof shareTransaction !== 'boolean' || !handle;
   if (shareTransaction !== undefined && cannotShare) {
-    refuseDefinition(`${subject} can have shareTransaction only beside handle, as true or false.`);
+    throwInvalidDefinition(`${subject} can have shareTransaction only beside handle, as true or false.`);
   }
 }
 

@@ -2,7 +2,7 @@ import type { Timer } from '../../foundation/host/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 
 /** Runs `work` when `within` asks for it, and from then on at an interval. Runs never overlap. */
-export class Poller {
+export class BackgroundPoller {
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
   readonly #intervalMs: number;
   readonly #status: string;

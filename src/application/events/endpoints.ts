@@ -11,18 +11,18 @@ import {
 } from '../service/index.ts';
 import { resolveDeadLetters } from './consumer/dead-letters.ts';
 import { limits } from './limits.ts';
-import type { Producer } from './producer/producer.ts';
-import { type EventsRequest, type EventsStatus, eventsPath, feedPath } from './wire.ts';
+import type { EventProducer } from './producer/producer.ts';
+import { type EventsRequest, type EventsStatus, eventFeedPath, eventsPath } from './wire.ts';
 
 interface Parts {
   readonly service: string;
-  readonly producer: Producer | undefined;
+  readonly producer: EventProducer | undefined;
   status(): Promise<EventsStatus>;
 }
 
 /** The feed for consumers, and what `holdfast events` and the console use. */
 export function eventEndpoints({ service, producer, status }: Parts, context: ServiceContext): Endpoint[] {
-  const publishing = (): Producer => {
+  const publishing = (): EventProducer => {
     if (producer !== undefined) return producer;
     throw new HoldfastError('not_found', `${service} publishes no events.`);
   };
@@ -48,7 +48,7 @@ export function eventEndpoints({ service, producer, status }: Parts, context: Se
   };
   return [
     internalEndpoint('GET', eventsPath, statusFor, readers),
-    internalEndpoint('POST', feedPath, pullFor, readers),
+    internalEndpoint('POST', eventFeedPath, pullFor, readers),
     resolve('retry'),
     resolve('skip'),
     internal('POST', `${eventsPath}/forget`, async ({ id }) => {

@@ -5,7 +5,13 @@ import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { EventType, Received } from './event.ts';
 import { limits } from './limits.ts';
-import { type EventPage, type EventsRequest, type EventsStatus, eventsPath, feedPath } from './wire.ts';
+import {
+  type EventPage,
+  type EventsRequest,
+  type EventsStatus,
+  eventFeedPath,
+  eventsPath,
+} from './wire.ts';
 
 /** A position in a producer's events. The beginning is `{ stream: '', position: 0 }`. */
 export interface FeedCursor {
@@ -84,7 +90,7 @@ export function openFeed<const Types extends readonly EventType[]>(
           committed: committed.stream === stream ? committed.position : 0,
         },
       };
-      const page = (await send({ method: 'POST', path: feedPath, json, signal })) as EventPage;
+      const page = (await send({ method: 'POST', path: eventFeedPath, json, signal })) as EventPage;
       const events: unknown[] = [];
       for (const { id, name, key, payload, created } of page.events) {
         const result = await validateJson(types.get(name) as EventType['payload'], JSON.parse(payload));

@@ -6,16 +6,16 @@ import { drainWithService } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { consumerStatus } from './consumer/dead-letters.ts';
 import { ConsumerGroup } from './consumer/group.ts';
-import { trimReceipts } from './consumer/receipts.ts';
-import type { WorkerParts } from './consumer/worker.ts';
+import { trimEventReceipts } from './consumer/receipts.ts';
+import type { PartitionWorkerParts } from './consumer/worker.ts';
 import { eventEndpoints } from './endpoints.ts';
 import { limits } from './limits.ts';
 import { eventMetrics } from './metrics.ts';
 import { type AnyEventOptions, planConsumers } from './options.ts';
-import { Producer } from './producer/producer.ts';
-import { pause, repeat } from './repeat.ts';
-import { migrate } from './schema.ts';
-import { type EventPage, type EventsStatus, feedPath } from './wire.ts';
+import { EventProducer } from './producer/producer.ts';
+import { sleepUnlessAborted, startRepeatedTask } from './repeat.ts';
+import { migrateEventTables } from './schema.ts';
+import { type EventPage, type EventsStatus, eventFeedPath } from './wire.ts';
 
 /** Sends one request to a service, like `calls.request`. */
 type SendPull = (
@@ -38,9 +38,9 @@ export async function open(
   const plans = planConsumers(service, options);
   for (const warning of plans.flatMap(({ warnings }) => warnings)) log.warn(warning);
 
-  await migrate(database);
+  await migrateEventTables(database);
   const metrics = eventMetrics(scope);
-  const producer = publishes.length === 0 ? undefined : await Producer.open(service, publishes, scope);
+  const producer = publishes.length === 0 ? undefined : await EventProducer.open(service, publishes, scope);
 
   // Long polls get their own client. They would distort the latency by which other calls are balanced.
   const needsClient = plans.length > 0 && host.isSimulated !== true;
@@ -58,17 +58,19 @@ export async function open(
   const warn = (error: unknown): void => log.warn({ status: 'event upkeep failed', error });
   const tasks = [
     group &&
-      repeat(host.clock, limits.trimMs, (signal) => trimReceipts(service, scope, signal).catch(warn)),
-    repeat(host.clock, limits.upkeepMs, async (signal) => {
+      startRepeatedTask(host.clock, limits.trimMs, (signal) =>
+        trimEventReceipts(service, scope, signal).catch(warn),
+      ),
+    startRepeatedTask(host.clock, limits.upkeepMs, async (signal) => {
       const before = metrics.status;
       // The database reports its own outages.
       metrics.status = await status().catch(() => ({ consumers: [] }));
 
       const isUnchanged = isDeepStrictEqual(metrics.status, before);
-      if (isUnchanged) await pause(host.clock, limits.idleUpkeepMs - limits.upkeepMs, signal);
+      if (isUnchanged) await sleepUnlessAborted(host.clock, limits.idleUpkeepMs - limits.upkeepMs, signal);
     }),
     producer &&
-      repeat(host.clock, Math.min(limits.trimMs, eventRetentionMs), () =>
+      startRepeatedTask(host.clock, Math.min(limits.trimMs, eventRetentionMs), () =>
         producer.trim(eventRetentionMs).catch(warn),
       ),
   ];
@@ -91,9 +93,9 @@ const hints: Readonly<Record<number, string>> = {
   404: ' Does it list events in "publishes"?',
 };
 
-function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): WorkerParts['pull'] {
+function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): PartitionWorkerParts['pull'] {
   const headers = keyHeaders(clusterKey);
-  const terms = { method: 'POST', path: feedPath, headers, idempotent: true };
+  const terms = { method: 'POST', path: eventFeedPath, headers, idempotent: true };
 
   return async (source, json, signal) => {
     const timeoutMs = Math.max(limits.waitMs, json.waitMs) + limits.responseGraceMs;

@@ -1,9 +1,9 @@
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import {
   type BackoffPolicy,
-  checkHandler,
+  checkHandlerOptions,
   checkWholeNumber,
-  refuseDefinition,
+  throwInvalidDefinition,
   unknownOptions,
 } from '../background/index.ts';
 import type { EventType, Received } from './event.ts';
@@ -77,7 +77,9 @@ export function planConsumers(service: string, options: AnyEventOptions): Consum
   const { publishes = [], consumers = {}, eventRetentionMs = limits.retentionMs } = options;
   const foreign = publishes.find(({ source }) => source !== service);
   if (foreign !== undefined) {
-    refuseDefinition(`${service} cannot publish ${foreign.name}: its name must start with "${service}.".`);
+    throwInvalidDefinition(
+      `${service} cannot publish ${foreign.name}: its name must start with "${service}.".`,
+    );
   }
   checkWholeNumber('eventRetentionMs', eventRetentionMs, Number.MAX_SAFE_INTEGER);
 
@@ -85,7 +87,9 @@ export function planConsumers(service: string, options: AnyEventOptions): Consum
   for (const [name, sharing] of Map.groupBy(plans, (plan) => plan.name)) {
     if (sharing.length === 1) continue;
     const names = sharing.map(({ currentName }) => currentName).join(' and ');
-    refuseDefinition(`The consumers ${names} would share the position of ${name}: only one can keep it.`);
+    throwInvalidDefinition(
+      `The consumers ${names} would share the position of ${name}: only one can keep it.`,
+    );
   }
   return plans;
 }
@@ -110,17 +114,17 @@ function planConsumer(
   const { formerName = name } = consumer;
   for (const each of [name, formerName]) {
     if (typeof each !== 'string' || !/^[\w-]{1,63}$/.test(each))
-      refuseDefinition(`A consumer's name must be letters, digits and dashes, not "${each}".`);
+      throwInvalidDefinition(`A consumer's name must be letters, digits and dashes, not "${each}".`);
   }
 
   const types = [consumer.on].flat();
   const source = types[0]?.source;
   if (source === undefined || types.some((type) => type?.source !== source)) {
-    refuseDefinition(
+    throwInvalidDefinition(
       `${subject} needs "on" with events of one service: add a consumer for each other one.`,
     );
   }
-  checkHandler(subject, consumer);
+  checkHandlerOptions(subject, consumer);
 
   const {
     handle,

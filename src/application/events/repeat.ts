@@ -1,7 +1,7 @@
 import type { Clock } from '../../foundation/host/index.ts';
 
 /** Resolves after `delayMs`, or as soon as `signal` is aborted. */
-export function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
+export function sleepUnlessAborted(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return Promise.resolve();
   return new Promise((resolve) => {
     const end = (): void => {
@@ -20,7 +20,7 @@ export interface RepeatedTask {
 }
 
 /** Runs `work` now and then again after each pause, until it is closed. `work` must not reject. */
-export function repeat(
+export function startRepeatedTask(
   clock: Clock,
   pauseMs: number,
   work: (signal: AbortSignal) => Promise<void>,
@@ -30,7 +30,7 @@ export function repeat(
   const running = (async () => {
     while (!signal.aborted) {
       await work(signal);
-      await pause(clock, pauseMs, signal);
+      await sleepUnlessAborted(clock, pauseMs, signal);
     }
   })();
   return {

@@ -37,7 +37,7 @@ export interface Tables {
   /** At the producer: how far each consumer has read. */
   holdfast_event_readers: { service: string; consumer: string; part: number; position: number };
   /** At the consumer. Every change to a partition changes `version`, which fences a stale worker. */
-  holdfast_event_cursors: Partition & {
+  holdfast_event_cursors: EventPartition & {
     parts: number;
     source: string;
     stream: string;
@@ -49,7 +49,7 @@ export interface Tables {
     lost: number;
   };
   /** Invariant: the first row of a key is `retrying` or `dead`, and its later rows are `waiting`. */
-  holdfast_event_parked: Partition & {
+  holdfast_event_parked: EventPartition & {
     id: Generated<number>;
     key: string;
     event: string;
@@ -60,11 +60,11 @@ export interface Tables {
     error: string;
   };
   /** The ids of one batch that a partition has taken, with spaces between, and when they were published. */
-  holdfast_event_receipts: Partition & { oldest: number; newest: number; ids: string };
+  holdfast_event_receipts: EventPartition & { oldest: number; newest: number; ids: string };
   holdfast_event_members: { service: string; consumer: string; member: string; expires: number };
 }
 
-export interface Partition {
+export interface EventPartition {
   service: string;
   consumer: string;
   part: number;
@@ -75,7 +75,7 @@ export const eventTables = (from: Queryable): Kysely<Tables> => bookkeeping(from
 /**
  * Runs a READ COMMITTED transaction. Its statements take row locks, so it needs no serializable isolation.
  */
-export function inTransaction<T>(
+export function inEventTransaction<T>(
   database: Database<unknown>,
   work: (tx: Kysely<Tables>) => Promise<T>,
   accessMode?: AccessMode,
@@ -84,7 +84,7 @@ export function inTransaction<T>(
   return (accessMode ? builder.setAccessMode(accessMode) : builder).execute((tx) => work(eventTables(tx)));
 }
 
-export async function migrate<T>(database: Database<T>): Promise<void> {
+export async function migrateEventTables<T>(database: Database<T>): Promise<void> {
   await database.migrate('holdfast/events', migrationsFor(database.status().system));
   await database.migrate('holdfast/events/marks', additions);
 }
@@ -138,7 +138,7 @@ function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
  * A cursor's next version. The step is random: after a failover that lost commits, a counter would repeat the
  * version that a stale worker holds.
  */
-export function nextVersion(random: Random): RawBuilder<number> {
+export function nextVersionSql(random: Random): RawBuilder<number> {
   const step = 1 + Math.floor(random.fraction() * 2 ** 40);
   return sql<number>`(holdfast_event_cursors.version + ${step}) % ${sql.lit(2 ** 50)}`;
 }

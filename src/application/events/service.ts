@@ -45,7 +45,7 @@ export async function enablePublishing<Tables>(
   publishes: readonly EventType[],
   host: Pick<Host, 'clock' | 'random'>,
 ): Promise<void> {
-  const [{ migrate }, { outboxWriter }] = await Promise.all([
+  const [{ migrateEventTables: migrate }, { outboxWriter }] = await Promise.all([
     import('./schema.ts'),
     import('./producer/outbox.ts'),
   ]);

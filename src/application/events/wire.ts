@@ -3,7 +3,7 @@ import { eventsPath } from '../../foundation/std/index.ts';
 export { eventsPath };
 
 /** A consumer posts an `EventsRequest` here, and the producer responds with an `EventPage`. */
-export const feedPath = `${eventsPath}/v1/feed`;
+export const eventFeedPath = `${eventsPath}/v1/feed`;
 
 /**
  * `<position>:<stamp>`, which identifies the history of a log up to that position. A restore or a failover
@@ -57,11 +57,11 @@ export interface StoredEvent {
 
 export interface EventsStatus {
   /** Absent if the service publishes nothing. */
-  readonly log?: LogStatus | undefined;
+  readonly log?: EventLogStatus | undefined;
   readonly consumers: readonly ConsumerStatus[];
 }
 
-export interface LogStatus {
+export interface EventLogStatus {
   readonly names: readonly string[];
   /** The position of the newest event. */
   readonly head: number;

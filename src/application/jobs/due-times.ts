@@ -3,7 +3,7 @@ import { describeError } from '../../foundation/std/index.ts';
 import { refuse } from './errors.ts';
 import type { ScheduleTiming } from './options.ts';
 
-export interface DueTimes {
+export interface ScheduleDueTimes {
   /** A description of the schedule, which changes whenever the due times change. */
   readonly text: string;
   /** The first due time after `atMs`. */
@@ -15,7 +15,7 @@ export function dueTimesOf(
   name: string,
   { cron = '', timeZone = 'UTC', everyMs }: ScheduleTiming,
   nowMs: number,
-): DueTimes {
+): ScheduleDueTimes {
   if (everyMs !== undefined) {
     const after = (atMs: number): number => (Math.floor(atMs / everyMs) + 1) * everyMs;
     return { text: `every ${everyMs} ms`, after };
@@ -67,7 +67,7 @@ function refuseOtherDialects(cron: string): void {
  * The last due time between `firstMs`, itself a due time, and `endMs`. It uses binary search, because there
  * may be millions of due times in between.
  */
-export function lastDueTime(times: DueTimes, firstMs: number, endMs: number): number {
+export function lastDueTime(times: ScheduleDueTimes, firstMs: number, endMs: number): number {
   let last = firstMs;
   let boundMs = endMs;
   while (last < boundMs) {

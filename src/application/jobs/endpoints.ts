@@ -1,7 +1,7 @@
 import { describeProblems, validateJson } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
-import type { Enqueuer } from './enqueue.ts';
+import type { JobEnqueuer } from './enqueue.ts';
 import { refuse } from './errors.ts';
 import { limits } from './limits.ts';
 import type { QueuePlan } from './options.ts';
@@ -14,7 +14,7 @@ import { restoreDeduplicationKeys } from './worker/outcomes.ts';
 interface Parts {
   readonly plans: readonly QueuePlan[];
   readonly store: JobStore;
-  readonly enqueuer: Enqueuer;
+  readonly enqueuer: JobEnqueuer;
   readonly context: ServiceContext;
   poll(): void;
 }

@@ -41,7 +41,7 @@ export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs:
     trace: currentTraceparent() ?? null,
     state: isDelayed ? 'delayed' : 'ready',
     due: isDelayed ? Math.ceil(dueMs) : created,
-    key: key === undefined ? null : checkedKeyText(`The key of ${name}`, key),
+    key: key === undefined ? null : validateJobKey(`The key of ${name}`, key),
   };
 }
 
@@ -60,12 +60,12 @@ export function payloadColumnsOf(
       `The payload of ${name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
     );
 
-  const grp = group ? checkedKeyText(`The group of ${name}`, group(encoded.value as never)) : '';
+  const grp = group ? validateJobKey(`The group of ${name}`, group(encoded.value as never)) : '';
   return { payload, grp };
 }
 
 /** Returns a key or a group as the text to store. Throws if the database could not store it. */
-export function checkedKeyText(what: string, value: unknown): string {
+export function validateJobKey(what: string, value: unknown): string {
   const text = Number.isFinite(value) ? String(value) : value;
   const isStorable = typeof text === 'string' && text.isWellFormed() && !text.includes('\0');
   if (isStorable && text.length <= limits.keyLengthMax) return text;

@@ -1,15 +1,15 @@
 import type { Host } from '../../foundation/host/index.ts';
 import { encodeInput } from '../../foundation/schema/index.ts';
 import type { EnqueueOptions, JobTable } from '../../storage/database/index.ts';
-import { Batcher } from '../background/index.ts';
-import { checkedKeyText, enqueueSettingsOf, payloadColumnsOf } from './enqueue-arguments.ts';
+import { RowBatcher } from '../background/index.ts';
+import { enqueueSettingsOf, payloadColumnsOf, validateJobKey } from './enqueue-arguments.ts';
 import { usageError } from './errors.ts';
 import {
   type EnqueueSettings,
-  insertBatchesOf,
   insertedJobColumns,
   insertJobs,
   type NewJob,
+  splitIntoInsertBatches,
 } from './insert.ts';
 import { type JobType, storedJobNameOf } from './job.ts';
 import { limits } from './limits.ts';
@@ -19,13 +19,13 @@ import type { JobStore, RunSql } from './store.ts';
 type Within = Parameters<JobTable['cancel']>[2];
 
 /** Implements `enqueue`, `enqueueAll` and `cancelJob`. */
-export class Enqueuer implements JobTable {
+export class JobEnqueuer implements JobTable {
   /** Called after jobs have committed. */
   onCommit: (name: string, dueMs: number) => void = () => {};
   readonly #store: JobStore;
   readonly #types: ReadonlyMap<string, JobType>;
   readonly #host: Pick<Host, 'clock' | 'random'>;
-  readonly #batcher: Batcher<{ readonly id: string; readonly jobs: readonly NewJob[] }>;
+  readonly #batcher: RowBatcher<{ readonly id: string; readonly jobs: readonly NewJob[] }>;
   /** The time part of the latest id. It only grows, so this instance's ids sort in order of creation. */
   #lastStamp = 0;
 
@@ -33,7 +33,7 @@ export class Enqueuer implements JobTable {
     this.#store = store;
     this.#types = new Map(types.map((type) => [type.name, type]));
     this.#host = host;
-    this.#batcher = new Batcher(host.clock, (calls) =>
+    this.#batcher = new RowBatcher(host.clock, (calls) =>
       this.#insert(calls.flatMap(({ jobs }) => jobs)).then(() => new Set()),
     );
   }
@@ -81,7 +81,7 @@ export class Enqueuer implements JobTable {
   async cancel({ name }: { readonly name: string }, key: string, within?: Within): Promise<boolean> {
     const job = {
       name: storedJobNameOf(this.#typeOf(name)),
-      key: checkedKeyText(`The key of ${name}`, key),
+      key: validateJobKey(`The key of ${name}`, key),
     };
     return this.#inTransaction(within, (query) => this.#cancel(query, job));
   }
@@ -127,7 +127,7 @@ export class Enqueuer implements JobTable {
   /** Stores all of the jobs or none. Without `query`, it commits them itself. */
   async #insert(jobs: readonly NewJob[], query?: RunSql): Promise<void> {
     const store = this.#store;
-    const batches = insertBatchesOf(jobs);
+    const batches = splitIntoInsertBatches(jobs);
     const needsTransaction = query === undefined && batches.length > 1;
     if (needsTransaction) return store.transaction((own) => this.#insert(jobs, own));
 

@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-export { refuseDefinition as refuse } from '../background/index.ts';
+export { throwInvalidDefinition as refuse } from '../background/index.ts';
 
 /** The error for a service that misuses the jobs API. It is `internal`, so HTTP clients see no details. */
 export const usageError = (text: string): HoldfastError => new HoldfastError('internal', text);

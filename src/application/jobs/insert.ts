@@ -14,7 +14,7 @@ export type NewJob = Pick<JobRow, (typeof ownColumns)[number]> & { readonly sett
 type ColumnValues = (string | number | null)[];
 
 /** Splits jobs into batches that each fit in one INSERT. */
-export function insertBatchesOf(jobs: readonly NewJob[]): NewJob[][] {
+export function splitIntoInsertBatches(jobs: readonly NewJob[]): NewJob[][] {
   const batches: NewJob[][] = [];
   let start = 0;
   let payloadLength = 0;

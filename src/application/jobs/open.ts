@@ -1,7 +1,7 @@
-import { drainWithService, Poller } from '../background/index.ts';
+import { BackgroundPoller, drainWithService } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { jobEndpoints } from './endpoints.ts';
-import { Enqueuer } from './enqueue.ts';
+import { JobEnqueuer } from './enqueue.ts';
 import { limits } from './limits.ts';
 import { jobMetrics } from './metrics.ts';
 import { type AnyJobOptions, planQueues } from './options.ts';
@@ -22,7 +22,7 @@ export async function openJobRuntime(options: AnyJobOptions, scope: ServiceConte
   const store = await JobStore.open(database, scope.name);
 
   const types = plans.flatMap(({ type }) => type ?? []);
-  const enqueuer = new Enqueuer(store, types, host);
+  const enqueuer = new JobEnqueuer(store, types, host);
 
   const schedules = plans.some(({ timing }) => timing !== undefined)
     ? new (await import('./schedules.ts')).ScheduleRunner(plans, store, enqueuer, scope)
@@ -35,7 +35,7 @@ export async function openJobRuntime(options: AnyJobOptions, scope: ServiceConte
   enqueuer.onCommit = (name, dueMs) => worker.added(name, dueMs);
   database.useJobTable(enqueuer);
 
-  const counting: Poller = new Poller(
+  const counting: BackgroundPoller = new BackgroundPoller(
     scope,
     { intervalMs: limits.metricsLargeMs, status: 'jobs not counted' },
     async () => {

@@ -1,6 +1,6 @@
 import { isSchema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
-import { checkHandler, checkWholeNumber, unknownOptions } from '../background/index.ts';
+import { checkHandlerOptions, checkWholeNumber, unknownOptions } from '../background/index.ts';
 import { refuse } from './errors.ts';
 import { checkJobName, type Job, type JobType, type ScheduledRun, storedJobNameOf } from './job.ts';
 import { limits } from './limits.ts';
@@ -188,7 +188,7 @@ function planWork(name: string, work: Work<never, never, AnyTables>, keys: reado
   checkJobName(name);
   const [unknown] = unknownOptions(name, work, keys);
   if (unknown !== undefined) refuse(unknown);
-  checkHandler(name, work);
+  checkHandlerOptions(name, work);
 
   const {
     handle,

@@ -7,15 +7,15 @@
  * instance with the stored schedule clears the mark in time, the contesting instance stores its schedule.
  */
 import type { ServiceContext } from '../service/index.ts';
-import { type DueTimes, dueTimesOf, lastDueTime } from './due-times.ts';
-import type { Enqueuer } from './enqueue.ts';
+import { dueTimesOf, lastDueTime, type ScheduleDueTimes } from './due-times.ts';
+import type { JobEnqueuer } from './enqueue.ts';
 import { limits } from './limits.ts';
 import type { QueuePlan, ScheduleTiming } from './options.ts';
-import { type JobStore, jobsInState, type QueueRow, type RunSql } from './store.ts';
+import { type JobStore, jobsInStateSql, type QueueRow, type RunSql } from './store.ts';
 
 interface Entry extends ScheduleTiming {
   readonly name: string;
-  readonly times: DueTimes;
+  readonly times: ScheduleDueTimes;
   /** When this instance looks at the row again. */
   checkAtMs: number;
   contest?: Contest | undefined;
@@ -45,12 +45,17 @@ interface Fired {
 
 export class ScheduleRunner {
   readonly #store: JobStore;
-  readonly #enqueuer: Enqueuer;
+  readonly #enqueuer: JobEnqueuer;
   readonly #context: ServiceContext;
   readonly #entries: readonly Entry[];
   readonly #startedMs: number;
 
-  constructor(plans: readonly QueuePlan[], store: JobStore, enqueuer: Enqueuer, context: ServiceContext) {
+  constructor(
+    plans: readonly QueuePlan[],
+    store: JobStore,
+    enqueuer: JobEnqueuer,
+    context: ServiceContext,
+  ) {
     this.#store = store;
     this.#enqueuer = enqueuer;
     this.#context = context;
@@ -192,7 +197,7 @@ export class ScheduleRunner {
   /** How many runs may be added. A run that waits for a retry does not block others. */
   async #runsAllowed(query: RunSql, { name, overlap }: Entry): Promise<number> {
     const counts = ['ready', 'suspect', 'running'].map(
-      (state) => `(SELECT count(*) FROM ${jobsInState(state)})`,
+      (state) => `(SELECT count(*) FROM ${jobsInStateSql(state)})`,
     );
     const [row] = await query<{ count: number }>(`SELECT ${counts.join(' + ')} AS count`, { name });
 

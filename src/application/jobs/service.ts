@@ -42,7 +42,10 @@ export async function enableEnqueuing<Tables>(
   { service, jobs }: { readonly service: string; readonly jobs: readonly JobType[] },
   host: Pick<Host, 'clock' | 'random'>,
 ): Promise<void> {
-  const [{ JobStore }, { Enqueuer }] = await Promise.all([import('./store.ts'), import('./enqueue.ts')]);
+  const [{ JobStore }, { JobEnqueuer: Enqueuer }] = await Promise.all([
+    import('./store.ts'),
+    import('./enqueue.ts'),
+  ]);
   const store = await JobStore.open(database as Database<AnyTables>, service);
   for (const job of jobs) await store.addQueue(store.query, storedJobNameOf(job));
   database.useJobTable(new Enqueuer(store, jobs, host));

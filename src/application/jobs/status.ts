@@ -2,7 +2,7 @@ import { parseTraceparent } from '../../network/calls/index.ts';
 import { limits } from './limits.ts';
 import type { QueuePlan } from './options.ts';
 import type { JobRow } from './schema.ts';
-import { type JobStore, jobsInState } from './store.ts';
+import { type JobStore, jobsInStateSql } from './store.ts';
 import type { JobDetails, QueueStatus } from './wire.ts';
 
 /** The sort order of each state's index, so that the query planner uses the index. */
@@ -33,7 +33,7 @@ export async function queueStatus(
   nowMs: number,
 ): Promise<QueueStatus[]> {
   const count = (state: State, condition = '', what = 'count(*)'): string =>
-    `(SELECT ${what} FROM (SELECT due, attempts FROM ${jobsInState(state, 'queue.name')} ${condition}
+    `(SELECT ${what} FROM (SELECT due, attempts FROM ${jobsInStateSql(state, 'queue.name')} ${condition}
       ORDER BY ${orders[state]} LIMIT ${limits.countMax}) AS some_jobs)`;
   const oldest = dueParts.map(([state, only], n) => `${count(state, only, 'min(due)')} AS oldest${n}`);
   const later = 'AND due > :nowMs';
@@ -85,7 +85,7 @@ export async function listJobs(
   states = Object.keys(orders) as State[],
 ): Promise<JobDetails[]> {
   const selects = states.map(
-    (state) => `SELECT * FROM (SELECT ${listed} FROM ${jobsInState(state)} ORDER BY ${orders[state]}
+    (state) => `SELECT * FROM (SELECT ${listed} FROM ${jobsInStateSql(state)} ORDER BY ${orders[state]}
       LIMIT ${limits.listLengthMax}) AS part`,
   );
   const rows = await store.query<JobRow>(selects.join(' UNION ALL '), { name });

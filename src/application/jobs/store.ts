@@ -125,5 +125,5 @@ export interface QueueRow {
 }
 
 /** The jobs of the queue `:name` in one state. The state is a literal, so that its index applies. */
-export const jobsInState = (state: string, name = ':name'): string =>
+export const jobsInStateSql = (state: string, name = ':name'): string =>
   `holdfast_jobs WHERE service = :service AND name = ${name} AND state = '${state}'`;

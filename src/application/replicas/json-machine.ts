@@ -11,7 +11,7 @@ export interface ReplicatedDefinition<State, Command, Result, Query, View> {
   query(state: State, query: Query): View;
 }
 
-export interface MachineOutcome {
+export interface StateMachineOutcome {
   readonly value?: unknown;
   readonly error?: { readonly code: string; readonly message: string };
 }

@@ -5,7 +5,12 @@ import type { CallResponse, Calls, Instance } from '../../network/calls/index.ts
 import { CallContext, currentContext } from '../../network/calls/serving/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import { LeaderCore } from './core/leader.ts';
-import type { CheckResult, LeaderEffect, LeaderEvent, LeaderReport } from './core/leader-events.ts';
+import type {
+  CheckResult,
+  LeaderDiscoveryReport,
+  LeaderEffect,
+  LeaderEvent,
+} from './core/leader-events.ts';
 import { ReplicaDiscovery } from './discovery.ts';
 import { limits } from './limits.ts';
 
@@ -241,7 +246,7 @@ export class LeaderClient {
     this.#step({ type: 'checked', replica, result });
   }
 
-  #report({ type, replica: instance }: LeaderReport): void {
+  #report({ type, replica: instance }: LeaderDiscoveryReport): void {
     this.#options.log.info(type === 'found' ? 'leader found' : 'leader lost', {
       instance,
     });

@@ -3,7 +3,7 @@ import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { currentTraceparent, instanceAt } from '../../network/calls/serving/index.ts';
 import type { Proposed, ReadResult, ReplicatedLog } from '../../storage/replicated-log/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
-import type { MachineOutcome, ReplicatedDefinition } from './json-machine.ts';
+import type { ReplicatedDefinition, StateMachineOutcome } from './json-machine.ts';
 import { LeaderClient, type LeaderRequest } from './leader-client.ts';
 import { replicaMembershipOf } from './membership.ts';
 import { openLog } from './open.ts';
@@ -70,7 +70,7 @@ export async function replicate<State extends object, Command, Result, View, Que
   app.addHook('onClose', () => client.close());
 
   const send = async <Value>(request: LeaderRequest): Promise<Value> => {
-    const { value, error } = (await client.request(request)).json() as MachineOutcome;
+    const { value, error } = (await client.request(request)).json() as StateMachineOutcome;
     if (error === undefined) return value as Value;
     throw new HoldfastError(error.code as ErrorCode, error.message);
   };

@@ -5,7 +5,7 @@ import type { Logger, Meter } from '../../foundation/telemetry/index.ts';
 import type { Calls, Discovery } from '../../network/calls/index.ts';
 import type { GrpcService } from '../../network/grpc/index.ts';
 import type { AnyTables, Database, DatabaseDefinition } from '../../storage/database/index.ts';
-import type { Allowed, Callers } from './access/callers.ts';
+import type { Allowed, AllowedCallers } from './access/callers.ts';
 import type { ErrorBody } from './errors.ts';
 import type { ForwardGrpc } from './grpc/grpc.ts';
 import type { NotificationRelay } from './lifecycle/colocation.ts';
@@ -46,7 +46,7 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    */
   readonly requireKey: onRequestHookHandler;
   /** Like `requireKey`, but under service identity it also admits these services. `'*'` admits every one. */
-  requireCaller(...services: Callers): onRequestHookHandler;
+  requireCaller(...services: AllowedCallers): onRequestHookHandler;
   /** @internal The `allow` of the service's definition. */
   readonly allowed?: Allowed | undefined;
   /** @internal Set where the instances of the service cannot call each other. */

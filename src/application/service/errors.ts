@@ -77,7 +77,7 @@ export function errorHeaders(response: ErrorResponse): Record<string, string> {
  * @internal Falls back to the default error body if the service's formatter throws, which must not end the
  * process or reach the client.
  */
-export function withFallback(own: ErrorBody | undefined, log: Pick<Logger, 'error'>): ErrorBody {
+export function withErrorBodyFallback(own: ErrorBody | undefined, log: Pick<Logger, 'error'>): ErrorBody {
   if (own === undefined) return defaultErrorBody;
   return (response) => {
     try {

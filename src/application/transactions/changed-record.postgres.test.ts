@@ -3,14 +3,14 @@ import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga } from './index.ts';
-import { note, notes, poll, table } from './testing/acceptance.ts';
-import { openStage } from './testing/stage.ts';
+import { note, notes, pollExpectation, table } from './testing/acceptance.ts';
+import { openTransactionFixture } from './testing/stage.ts';
 
 const defaultPoolSize = 10;
 
 /** Runs `meanwhile` while the step `finish` has read its record, and waits for a connection. */
 async function whileWaitingForConnection(meanwhile) {
-  const start = await openStage(newPostgres, ['shop']);
+  const start = await openTransactionFixture(newPostgres, ['shop']);
   const paid = Promise.withResolvers();
   const saga = defineSaga('order')
     .step('pay', { run: () => paid.promise, compensate: () => {} })
@@ -51,7 +51,7 @@ it('does not commit a local step whose saga the database has lost', async () => 
     sql`DELETE FROM holdfast_shop_log`.execute(database),
   );
 
-  await poll(() => shop.warnings).toContainEqual(
+  await pollExpectation(() => shop.warnings).toContainEqual(
     expect.objectContaining({ status: 'transaction interrupted' }),
   );
   expect(await notes(shop, 't')).toEqual([]);
@@ -59,7 +59,7 @@ it('does not commit a local step whose saga the database has lost', async () => 
 });
 
 it('commits a local step that signals its own saga in its transaction', async () => {
-  const start = await openStage(newPostgres, ['shop']);
+  const start = await openTransactionFixture(newPostgres, ['shop']);
   const saga = defineSaga('order')
     .local('finish', {
       async run({ tx, transactionId }) {

@@ -8,9 +8,9 @@ import {
   type ChildOptions,
   type ChildrenMethod,
   type ChildrenPlan,
-  checkChildren,
-  type EachOptions,
-  type RepeatOptions,
+  checkChildrenPlan,
+  type EachChildOptions,
+  type RepeatChildOptions,
   type SettledChild,
 } from './children/define.ts';
 import type { Failure, StepKind } from './core/record.ts';
@@ -214,7 +214,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Runs a saga for each item. The result lists the children's results, in the order of the items. */
   each<Name extends string, ChildInput, ChildResults, Collects extends boolean = false>(
     name: Name,
-    options: EachOptions<Given<Seen, Results, Context>, ChildInput, ChildResults, Collects>,
+    options: EachChildOptions<Given<Seen, Results, Context>, ChildInput, ChildResults, Collects>,
   ): Saga<
     Input,
     With<Results, Name, readonly (Collects extends true ? SettledChild<ChildResults> : ChildResults)[]>,
@@ -228,7 +228,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Runs a saga again and again, until a condition holds. The result is that of the last round. */
   repeat<Name extends string, ChildInput, ChildResults>(
     name: Name,
-    options: RepeatOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
+    options: RepeatChildOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
   ): Saga<Input, With<Results, Name, ChildResults>, Context, Seen, Signals> {
     return this.#addChildren(name, 'repeat', options);
   }
@@ -247,7 +247,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     options: StepOptions<Any>,
   ): Saga<Input, Any, Context, Seen, Any> {
     const children = options as ChildrenPlan;
-    checkChildren(`The step ${name} of ${this.name}`, method, children);
+    checkChildrenPlan(`The step ${name} of ${this.name}`, method, children);
 
     const { when, formerName } = options;
     return this.#add({ name, kind: 'children', children, formerName, ...(when && { when }) });

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga, defineTwoPhaseCommit } from './index.ts';
-import { openStage } from './testing/stage.ts';
+import { openTransactionFixture } from './testing/stage.ts';
 
 it('transactions in flight stay atomic in a PostgreSQL failover', async () => {
   const cluster = await PostgresCluster.start({ replicas: 2 });
-  const start = await openStage(async () => cluster, ['shop', 'a', 'b']);
+  const start = await openTransactionFixture(async () => cluster, ['shop', 'a', 'b']);
   const participant = (name) => {
     const write = ({ tx, transactionId }) => tx.insertInto(name).values({ id: transactionId }).execute();
     const undo = ({ tx, transactionId }) => tx.deleteFrom(name).where('id', '=', transactionId).execute();

@@ -3,9 +3,9 @@ import { errorCodes, HoldfastError } from '../../foundation/std/index.ts';
 import { sql } from '../../storage/database/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { defineSaga, defineTwoPhaseCommit } from './index.ts';
-import { note, notes, poll, refuse, request, table } from './testing/acceptance.ts';
-import { openStage } from './testing/stage.ts';
-import { paths } from './wire.ts';
+import { note, notes, pollExpectation, request, table, throwRefusal } from './testing/acceptance.ts';
+import { openTransactionFixture } from './testing/stage.ts';
+import { transactionPaths } from './wire.ts';
 
 const fail = () => {
   throw new Error('down');
@@ -21,9 +21,9 @@ const held = defineSaga('held').local('hold', { run: note('t', 'hold'), compensa
 const metricsOf = async (shop) => (await shop.send('/metrics')).text();
 
 async function shopWith(transactions, actions) {
-  const start = await openStage(newSqlite, ['shop']);
+  const start = await openTransactionFixture(newSqlite, ['shop']);
   const shop = await start('shop', { migrations: table('t'), transactions, actions });
-  const operate = (id, action, body) => shop.send(`${paths.transactions}/${id}/${action}`, body);
+  const operate = (id, action, body) => shop.send(`${transactionPaths.transactions}/${id}/${action}`, body);
   return { ...shop, start, operate };
 }
 
@@ -43,7 +43,7 @@ describe('a step at the end without a compensation', () => {
   });
 
   it('a final step is not given up after an attempt has timed out', async () => {
-    const run = inTurn(hang, refuse, () => 'shipped');
+    const run = inTurn(hang, throwRefusal, () => 'shipped');
     const shop = await shopWith({ saga: held.step('ship', { run, timeoutMs: 10, attemptsMax: 1 }) });
     expect(await shop.saga.run()).toEqual({ ship: 'shipped' });
   });
@@ -59,9 +59,11 @@ describe('a step at the end without a compensation', () => {
   });
 
   it('a final step is neither cancelled nor aborted by a refusal after any failed attempt', async () => {
-    const shop = await shopWith({ saga: held.step('ship', { run: inTurn(fail, refuse) }) });
+    const shop = await shopWith({ saga: held.step('ship', { run: inTurn(fail, throwRefusal) }) });
     const id = await shop.saga.start();
-    await poll(async () => (await shop.saga.status(id)).steps[1].error).toMatch(/may have taken effect/);
+    await pollExpectation(async () => (await shop.saga.status(id)).steps[1].error).toMatch(
+      /may have taken effect/,
+    );
     expect(await shop.saga.cancel(id)).toBe(false);
     expect(await notes(shop, 't')).toEqual(['hold']);
   });
@@ -97,7 +99,7 @@ describe('a step at the end without a compensation', () => {
     const saga = held.remote('x', { service: 'shop', timeoutMs: 300, attemptsMax: 1 });
     const shop = await shopWith({ saga }, { x: { run: note('t', 'x'), after: () => gate.promise } });
     const id = await shop.saga.start();
-    await poll(() => shop.saga.status(id)).toMatchObject({ state: 'compensating' });
+    await pollExpectation(() => shop.saga.status(id)).toMatchObject({ state: 'compensating' });
     await expect(shop.saga.wait(id, { timeoutMs: 1 })).rejects.toMatchObject({ httpStatus: 504 });
     gate.resolve();
     await shop.saga.wait(id);
@@ -107,9 +109,9 @@ describe('a step at the end without a compensation', () => {
 
 describe('a pivot that refuses', () => {
   it.each([
-    ['at its first attempt', { run: refuse }],
-    ['after an attempt that was not sent', { run: inTurn(unsent, refuse) }],
-    ['conclusively', { run: inTurn(fail, refuse), isRefusalConclusive: true }],
+    ['at its first attempt', { run: throwRefusal }],
+    ['after an attempt that was not sent', { run: inTurn(unsent, throwRefusal) }],
+    ['conclusively', { run: inTurn(fail, throwRefusal), isRefusalConclusive: true }],
   ])('a pivot aborts the saga if it refuses %s', async (_, step) => {
     const shop = await shopWith({ saga: held.step('pay', { ...step, pivot: true }) });
     await expect(shop.saga.run()).rejects.toMatchObject({ code: 'already_exists', step: 'pay' });
@@ -122,13 +124,20 @@ describe('a pivot that refuses', () => {
   ])(
     'a pivot that refuses after an unknown outcome is retried until an operator chooses %s',
     async (action, state, left) => {
-      const shop = await shopWith({ saga: held.step('pay', { run: inTurn(fail, refuse), pivot: true }) });
+      const shop = await shopWith({
+        saga: held.step('pay', { run: inTurn(fail, throwRefusal), pivot: true }),
+      });
       const id = await shop.saga.start();
-      await poll(async () => (await shop.saga.status(id)).steps[1].error).toMatch(/may have taken effect/);
+      await pollExpectation(async () => (await shop.saga.status(id)).steps[1].error).toMatch(
+        /may have taken effect/,
+      );
       expect(await notes(shop, 't')).toEqual(['hold']);
       const body = { step: 'pay', reason: 'Asked the bank.' };
-      await poll(async () => (await shop.operate(id, action, body)).status).toBe(200);
-      await poll(() => shop.saga.status(id)).toMatchObject({ state, resolutions: [{ action, ...body }] });
+      await pollExpectation(async () => (await shop.operate(id, action, body)).status).toBe(200);
+      await pollExpectation(() => shop.saga.status(id)).toMatchObject({
+        state,
+        resolutions: [{ action, ...body }],
+      });
       expect(await notes(shop, 't')).toEqual(left);
       expect(shop.warnings).toContainEqual(expect.objectContaining({ action, ...body }));
     },
@@ -165,7 +174,7 @@ it('does not apply the outcome of a step to an earlier one when the log has gone
     .step('b', { run: () => seen.push('b') && gate.promise });
   const shop = await shopWith({ saga });
   const id = await shop.saga.start();
-  await poll(() => seen).toHaveLength(2);
+  await pollExpectation(() => seen).toHaveLength(2);
   await shop.database.updateTable('holdfast_shop_log').set(seen[0]).execute();
   gate.resolve('b');
   expect(await shop.saga.wait(id)).toEqual({ a: 'a', b: 'b' });
@@ -188,10 +197,13 @@ it('logs a saga that is given up, and responds 409 instead of 503 when its key i
 
 it('ends as abandoned, with the other steps compensated, when an operator skips a compensation', async () => {
   const shop = await shopWith({
-    saga: held.step('pay', { run() {}, compensate: refuse }).step('x', { run: refuse }),
+    saga: held.step('pay', { run() {}, compensate: throwRefusal }).step('x', { run: throwRefusal }),
   });
   const id = await shop.saga.start();
-  await poll(() => shop.saga.status(id)).toMatchObject({ state: 'compensating', skippable: 'pay' });
+  await pollExpectation(() => shop.saga.status(id)).toMatchObject({
+    state: 'compensating',
+    skippable: 'pay',
+  });
   const status = async (action, body) => (await shop.operate(id, action, body)).status;
   expect(await status('skip', { step: 'pay', reason: ' ' })).toBe(400);
   expect(await status('skip', { step: 'hold', reason: 'No.' })).toBe(409);
@@ -209,7 +221,7 @@ describe('locks', () => {
   const x = { keys: () => ['k'], commit: note('t', 'commit'), abort: fail };
   const both = defineTwoPhaseCommit('x', { participants: ['shop'] });
   const release = async (shop, id, body) =>
-    (await shop.send(`${paths.locks}/${id}/release`, { reason: 'Log lost.', ...body })).status;
+    (await shop.send(`${transactionPaths.locks}/${id}/release`, { reason: 'Log lost.', ...body })).status;
 
   it.each([
     [{ outcome: 'commit' }, ['commit']],
@@ -217,8 +229,8 @@ describe('locks', () => {
   ])('locks whose coordinator log is lost are released by an operator with %j', async (body, left) => {
     const shop = await shopWith({ both }, { x });
     const { id } = request('prepare');
-    await shop.send(paths.participant, request('prepare'));
-    expect(await (await shop.send(paths.locks)).json()).toMatchObject([{ id, keyCount: 1 }]);
+    await shop.send(transactionPaths.participant, request('prepare'));
+    expect(await (await shop.send(transactionPaths.locks)).json()).toMatchObject([{ id, keyCount: 1 }]);
     expect(await release(shop, id, { outcome: 'abort' })).toBe(409);
     expect([await release(shop, id, body), await release(shop, id, body)]).toEqual([200, 404]);
     await shop.guard.wait(['k']);
@@ -234,26 +246,26 @@ describe('locks', () => {
     await shop.both.wait(id);
     expect(await release(shop, id, { outcome: 'abort', skipHandler: true })).toBe(409);
     expect(await release(shop, id, { outcome: 'commit', skipHandler: true })).toBe(200);
-    await poll(() => shop.both.status(id)).toMatchObject({ steps: [{ state: 'committed' }] });
+    await pollExpectation(() => shop.both.status(id)).toMatchObject({ steps: [{ state: 'committed' }] });
   });
 
   it('locks are kept if a failover loses the commit while `after` runs', async () => {
     const steps = () => shop.database.selectFrom('holdfast_shop_steps').selectAll().executeTakeFirst();
     const after = () => shop.database.updateTable('holdfast_shop_steps').set(prepared).execute();
     const shop = await shopWith({ both }, { x: { ...x, after } });
-    await shop.send(paths.participant, request('prepare'));
+    await shop.send(transactionPaths.participant, request('prepare'));
     const prepared = await steps();
-    const response = await shop.send(paths.participant, request('commit'));
+    const response = await shop.send(transactionPaths.participant, request('commit'));
     expect(await response.json()).toMatchObject({ type: 'failed' });
-    expect(await (await shop.send(paths.locks)).json()).toHaveLength(1);
+    expect(await (await shop.send(transactionPaths.locks)).json()).toHaveLength(1);
   });
 
   it('locks make a guarded call fail with 503, and report their age', async () => {
     const shop = await shopWith({ both }, { x });
-    await shop.send(paths.participant, request('prepare'));
+    await shop.send(transactionPaths.participant, request('prepare'));
     const checked = shop.database.transaction().execute((tx) => shop.guard.check(tx, ['k']));
     await expect(checked).rejects.toMatchObject({ httpStatus: 503 });
-    await poll(() => metricsOf(shop)).toMatch(/^holdfast_transactions_lock_age_seconds (?!0$)/m);
+    await pollExpectation(() => metricsOf(shop)).toMatch(/^holdfast_transactions_lock_age_seconds (?!0$)/m);
   });
 
   it('locks are released although old records cannot be removed', async () => {
@@ -270,8 +282,8 @@ describe('locks', () => {
       data: '{',
     }));
     await shop.database.insertInto('holdfast_shop_steps').values(old).execute();
-    await shop.send(paths.participant, request('prepare', { log }));
-    await poll(async () => (await shop.send(paths.locks)).json()).toEqual([]);
+    await shop.send(transactionPaths.participant, request('prepare', { log }));
+    await pollExpectation(async () => (await shop.send(transactionPaths.locks)).json()).toEqual([]);
   });
 });
 
@@ -308,13 +320,13 @@ it('a stuck saga is logged, counted, listed first without its input, and retried
   await shop.database.updateTable('holdfast_shop_log').set({ data, version: 1000 }).execute();
   expect(await metricsOf(shop)).toMatch(/^holdfast_transactions_active 1$/m);
   gate.resolve();
-  await poll(() => shop.warnings).toMatchObject([{ status: 'transaction stuck', step: 'x' }]);
+  await pollExpectation(() => shop.warnings).toMatchObject([{ status: 'transaction stuck', step: 'x' }]);
   await shop.saga.run();
-  const list = await (await shop.send(paths.transactions)).text();
+  const list = await (await shop.send(transactionPaths.transactions)).text();
   expect(JSON.parse(list)).toMatchObject([{ id, state: 'stuck' }, { state: 'committed' }]);
   expect(list).not.toContain('secret');
   const other = await shop.start('shop', { migrations: table('t'), transactions, isFurther: true });
-  await poll(() => metricsOf(other)).toMatch(/^holdfast_transactions_stuck 1$/m);
+  await pollExpectation(() => metricsOf(other)).toMatch(/^holdfast_transactions_stuck 1$/m);
   await shop.operate(id, 'retry', {});
   await shop.saga.wait(id, { timeoutMs: 10_000 });
 });
@@ -335,7 +347,7 @@ it.each([
 ])('delays the retry of a step by %s', async (_, run, pauseMs) => {
   const shop = await shopWith({ saga: defineSaga('s').step('x', { run, backoffMs: 60_000 }) });
   const id = await shop.saga.start();
-  await poll(() => shop.saga.status(id)).toMatchObject({ mayRetry: true });
+  await pollExpectation(() => shop.saga.status(id)).toMatchObject({ mayRetry: true });
   const { nextMs, updatedMs } = await shop.saga.status(id);
   expect((nextMs - updatedMs) / pauseMs).toSatisfy((share) => share >= 1 && share <= 1.1);
 });

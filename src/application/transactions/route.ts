@@ -2,14 +2,14 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ServiceContext } from '../service/index.ts';
-import type { Coordinator, CoordinatorOptions } from './coordinator/coordinator.ts';
-import { hashKey, notFound } from './coordinator/log.ts';
-import { prepareCoordinator, serve } from './coordinator/open.ts';
-import { detailsOf, statusOf, type TransactionStatus } from './coordinator/status.ts';
+import type { CoordinatorOptions, TransactionCoordinator } from './coordinator/coordinator.ts';
+import { hashTransactionKey, transactionNotFoundError } from './coordinator/log.ts';
+import { prepareCoordinator, serveCoordinator } from './coordinator/open.ts';
+import { type TransactionStatus, transactionDetailsOf, transactionStatusOf } from './coordinator/status.ts';
 import type { TransactionDefinition } from './define.ts';
 import { usageError } from './errors.ts';
 import { limits } from './limits.ts';
-import { isTransactionId, paths } from './wire.ts';
+import { isTransactionId, transactionPaths } from './wire.ts';
 
 /** The sender of a request, as verified by the gateway. */
 export interface RouteCaller {
@@ -64,7 +64,11 @@ export async function serveTransactionRoutes(
 ): Promise<void> {
   const all = [...routes.values()];
   const definitions = Object.fromEntries(all.flatMap(({ transactions }) => transactions).entries());
-  const { coordinator } = serve(app, context, await prepareCoordinator(context, definitions, options));
+  const { coordinator } = serveCoordinator(
+    app,
+    context,
+    await prepareCoordinator(context, definitions, options),
+  );
   const others = [...new Set(all.flatMap(({ alsoShow = [] }) => alsoShow))];
 
   app.all('/*', async (request, reply) => {
@@ -94,7 +98,7 @@ export async function serveTransactionRoutes(
 
 async function start(
   context: ServiceContext,
-  coordinator: Coordinator,
+  coordinator: TransactionCoordinator,
   route: TransactionRoute | undefined,
   { user, isLab, params }: RoutedRequest,
   { query, body, headers }: FastifyRequest,
@@ -114,7 +118,7 @@ async function start(
 }
 
 async function repeat(
-  coordinator: Coordinator,
+  coordinator: TransactionCoordinator,
   route: TransactionRoute | undefined,
   { revokedUser }: RoutedRequest,
   { headers }: FastifyRequest,
@@ -122,7 +126,7 @@ async function repeat(
 ): Promise<FastifyReply> {
   const key = keyOf(revokedUser, headers) ?? '';
   for (const transaction of route?.transactions ?? []) {
-    const first = await coordinator.log.findByKey(hashKey(transaction.name, key));
+    const first = await coordinator.log.findByKey(hashTransactionKey(transaction.name, key));
     if (first !== undefined) return respond(coordinator, transaction, first.id, reply);
   }
   reply.header('www-authenticate', 'Bearer error="invalid_token"');
@@ -139,7 +143,7 @@ function keyOf(user: string | undefined, headers: FastifyRequest['headers']): st
 }
 
 async function respond(
-  coordinator: Coordinator,
+  coordinator: TransactionCoordinator,
   transaction: TransactionDefinition,
   id: string,
   reply: FastifyReply,
@@ -155,23 +159,27 @@ const accepted = (reply: FastifyReply, id: string): FastifyReply =>
 
 async function findStatus(
   { calls, env }: ServiceContext,
-  coordinator: Coordinator,
+  coordinator: TransactionCoordinator,
   others: readonly string[],
   id: string,
 ): Promise<TransactionStatus> {
-  if (!isTransactionId(id)) throw notFound(id);
+  if (!isTransactionId(id)) throw transactionNotFoundError(id);
   const [record] = await coordinator.log.find([id]);
-  if (record !== undefined) return statusOf(detailsOf(record));
+  if (record !== undefined) return transactionStatusOf(transactionDetailsOf(record));
 
   const headers = keyHeaders(env.clusterKey);
-  const request = { path: `${paths.transactions}/${id}`, headers, timeoutMs: limits.participantTimeoutMs };
+  const request = {
+    path: `${transactionPaths.transactions}/${id}`,
+    headers,
+    timeoutMs: limits.participantTimeoutMs,
+  };
   const responses = await Promise.all(
     others.map((name) => calls.request(name, request).catch(() => undefined)),
   );
 
   const found = responses.find((response) => response?.status === 200);
-  if (found !== undefined) return statusOf(found.json() as TransactionStatus);
-  if (responses.every((response) => response?.status === 404)) throw notFound(id);
+  if (found !== undefined) return transactionStatusOf(found.json() as TransactionStatus);
+  if (responses.every((response) => response?.status === 404)) throw transactionNotFoundError(id);
 
   const text = 'A service that may have this transaction is unavailable: try again in a moment.';
   throw new HoldfastError('unavailable', text, { retryAfterMs: 1_000 });

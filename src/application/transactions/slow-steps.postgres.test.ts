@@ -2,13 +2,13 @@ import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres, PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga } from './index.ts';
-import { note, notes, poll, request, table } from './testing/acceptance.ts';
-import { openStage } from './testing/stage.ts';
-import { paths } from './wire.ts';
+import { note, notes, pollExpectation, request, table } from './testing/acceptance.ts';
+import { openTransactionFixture } from './testing/stage.ts';
+import { transactionPaths } from './wire.ts';
 
 /** A local step that keeps its transaction busy until it is released. */
 async function slowShop() {
-  const start = await openStage(newPostgres, ['shop']);
+  const start = await openTransactionFixture(newPostgres, ['shop']);
   const step = { runs: 0, isReleased: false };
   const saga = defineSaga('slow')
     .local('pay', { run: note('t', 'pay'), compensate: note('t', 'refund') })
@@ -22,7 +22,7 @@ async function slowShop() {
   const parts = { migrations: table('t'), transactions: { saga } };
   const shop = await start('shop', parts);
   const id = await shop.saga.start();
-  await poll(() => step.runs).toBe(1);
+  await pollExpectation(() => step.runs).toBe(1);
   return { shop, id, step, startFurther: (more) => start('shop', { ...parts, ...more, isFurther: true }) };
 }
 
@@ -46,19 +46,19 @@ it('rolls back a local step whose saga is cancelled while it runs', async () => 
 
 it('blocks a guarded read while a commit is visible on a replica but not yet on the primary', async () => {
   const cluster = await PostgresCluster.start({ replicas: 1 });
-  const start = await openStage(async () => cluster, ['a']);
+  const start = await openTransactionFixture(async () => cluster, ['a']);
   const a = await start('a', {
     migrations: table('t'),
     actions: { x: { keys: () => ['k'], commit: note('t', 'x') } },
   });
-  await a.send(paths.participant, request('prepare'));
+  await a.send(transactionPaths.participant, request('prepare'));
   const requireReplica = async (names) => {
     await cluster.primary.ask(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
     await cluster.primary.ask('SELECT pg_reload_conf()');
   };
   await requireReplica('absent');
   await cluster.primary.until("(SELECT sync_state FROM pg_stat_replication) = 'async'");
-  const committing = a.send(paths.participant, request('commit'));
+  const committing = a.send(transactionPaths.participant, request('commit'));
   await cluster.replicas[0].until('(SELECT count(*) FROM t) = 1');
   const read = a.guard.wait(['k']).then(() => notes(a, 't'));
   await cluster.primary.ask('SELECT pg_sleep(0.3)');

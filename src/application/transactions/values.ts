@@ -30,7 +30,7 @@ export type StoredResult = Pick<StepRecord, 'result' | 'lost'>;
 
 /**
  * Never rejects, because the step has had its effect and its return value is often incidental. Fields that
- * cannot be stored are listed, so that `defineResult` makes reading them throw.
+ * cannot be stored are listed, so that `defineStepResult` makes reading them throw.
  */
 export async function storableResult(schema: Schema | undefined, value: unknown): Promise<StoredResult> {
   try {
@@ -46,7 +46,7 @@ export async function storableResult(schema: Schema | undefined, value: unknown)
 }
 
 /** Sets `results[name]`. Reading a field that was lost throws an error that names it. */
-export function defineResult(results: object, name: string, { result, lost = [] }: StoredResult): void {
+export function defineStepResult(results: object, name: string, { result, lost = [] }: StoredResult): void {
   if (result !== undefined) {
     Object.defineProperty(results, name, {
       value: result,
@@ -60,13 +60,13 @@ export function defineResult(results: object, name: string, { result, lost = [] 
     const parent = at(results, path.slice(0, -1));
     if (typeof parent !== 'object' || parent === null) continue;
     const get = (): never => {
-      throw usageError(describeLoss(name, [problem]));
+      throw usageError(describeLostFields(name, [problem]));
     };
     Object.defineProperty(parent, path.at(-1) as string, { get, enumerable: false, configurable: true });
   }
 }
 
-export const describeLoss = (step: string, lost: readonly FieldProblem[]): string =>
+export const describeLostFields = (step: string, lost: readonly FieldProblem[]): string =>
   `The result of ${step} was not stored in full: ${describeProblems(lost)}`;
 
 const pathOf = (field: string): string[] => (field === '' ? [] : field.split('.'));

@@ -13,7 +13,7 @@ export { locksPath, transactionsPath };
  * The internal endpoints of transactions. The gateway never forwards paths under the internal prefix, and
  * each endpoint needs the cluster key.
  */
-export const paths = {
+export const transactionPaths = {
   participant: `${internalPrefix}participant/v1`,
   inquiry: `${internalPrefix}coordinator/v1/inquiry`,
   transactions: transactionsPath,
@@ -78,7 +78,7 @@ export const DecisionInquiry = z.object({ log: id, ids: z.array(id).max(1_000) }
 export type InquiryResponse = Readonly<Record<string, 'commit' | 'abort' | 'undecided'>>;
 
 /** Sends an idempotent request to an internal endpoint. Rejects unless the status is 200. */
-export async function post<Response>(
+export async function postInternalRequest<Response>(
   { calls, env }: Pick<ServiceContext, 'calls' | 'env'>,
   service: string,
   request: { readonly path: string; readonly json: unknown; readonly timeoutMs: number },
@@ -90,7 +90,7 @@ export async function post<Response>(
   throw new HoldfastError('unavailable', text);
 }
 
-export function parse<T>(schema: z.ZodType<T>, value: unknown): T {
+export function parseWireValue<T>(schema: z.ZodType<T>, value: unknown): T {
   const result = schema.safeParse(value);
   if (result.success) return result.data;
   throw new HoldfastError('invalid_argument', z.prettifyError(result.error).slice(0, 300));

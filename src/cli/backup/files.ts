@@ -4,7 +4,10 @@ import { dirname, join } from 'node:path';
 import type { ArchiveEntry } from './entries.ts';
 
 /** Lists these paths of a folder and all below them. Links are followed; sockets and pipes left out. */
-export async function* readTree(folder: string, paths: readonly string[]): AsyncIterable<ArchiveEntry> {
+export async function* readFolderTree(
+  folder: string,
+  paths: readonly string[],
+): AsyncIterable<ArchiveEntry> {
   for (const path of paths) {
     const file = join(folder, path);
     const stats = await stat(file);
@@ -13,7 +16,7 @@ export async function* readTree(folder: string, paths: readonly string[]): Async
     if (!stats.isDirectory()) continue;
     yield { path, mode, size: 0, body: undefined };
     const below = (await readdir(file)).sort().map((name) => `${path}/${name}`);
-    yield* readTree(folder, below);
+    yield* readFolderTree(folder, below);
   }
 }
 
@@ -22,7 +25,7 @@ async function* contentOf(file: string): AsyncIterable<Uint8Array> {
 }
 
 /** Writes entries into a new folder. They are on the disk when it resolves. */
-export async function writeTree(folder: string, entries: AsyncIterable<ArchiveEntry>): Promise<void> {
+export async function writeFolderTree(folder: string, entries: AsyncIterable<ArchiveEntry>): Promise<void> {
   const folders = new Set([folder]);
   await mkdir(folder, { recursive: true });
   for await (const { path, mode, body } of entries) {

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { loadTopology } from '../../operations/topology/index.ts';
 import { loadProject } from '../commands/project.ts';
 import { DockerCompose } from '../compose/docker.ts';
-import type { Invocation } from '../invocation.ts';
+import type { CommandInvocation } from '../invocation.ts';
 import { findWorkspace } from '../workspace.ts';
 import { ComposeDataLocation } from './compose-site.ts';
 import type { ProjectDataLocation } from './site.ts';
@@ -12,7 +12,9 @@ import { UpDataLocation } from './up-site.ts';
  * Returns the data location that the options select. If the config is invalid, prints the problems and
  * returns undefined.
  */
-export async function openDataLocation(invocation: Invocation): Promise<ProjectDataLocation | undefined> {
+export async function openDataLocation(
+  invocation: CommandInvocation,
+): Promise<ProjectDataLocation | undefined> {
   const { options, folder, environment } = invocation;
   if (options.compose) {
     const { configFile } = findWorkspace(options, folder);

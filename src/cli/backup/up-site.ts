@@ -19,11 +19,11 @@ import { notRunningText } from '../commands/not-running.ts';
 import type { Project } from '../commands/project.ts';
 import { limits } from '../limits.ts';
 import { type ControlClient, findRunningSupervisor } from '../up/driver/control-client.ts';
-import { makeDataFolder, refuseIncompleteRestore, restoreMarkerOf } from '../up/driver/data-folder.ts';
-import { processInfoOf } from '../up/driver/processes.ts';
-import { claimFolder, releaseFolder } from '../up/driver/run-file.ts';
+import { makeDataFolder, refuseIncompleteRestore, restoreMarkerPathOf } from '../up/driver/data-folder.ts';
+import { readOsProcessDetails } from '../up/driver/processes.ts';
+import { claimDataFolder, releaseDataFolder } from '../up/driver/run-file.ts';
 import type { BackupContents, BackupStoreReader } from './archive.ts';
-import { readTree, syncFolder, writeTree } from './files.ts';
+import { readFolderTree, syncFolder, writeFolderTree } from './files.ts';
 import { type BackupPlan, databaseUsersOf, type ProjectDataLocation, type RestorePlan } from './site.ts';
 
 /** The folders in the data folder that a backup holds. */
@@ -110,7 +110,7 @@ export class UpDataLocation implements ProjectDataLocation {
       },
       entriesOf: (store) => {
         const names = this.#namesIn(store).filter((name) => !isCache(store, name));
-        return readTree(join(this.#folder, store), names);
+        return readFolderTree(join(this.#folder, store), names);
       },
       stoppedState: async () => {
         const rows = await writers();
@@ -164,8 +164,8 @@ export class UpDataLocation implements ProjectDataLocation {
         remove(stagedOf(store));
         mkdirSync(stagedOf(store), { mode: 0o700 });
       }
-      await read((store, entries) => writeTree(stagedOf(store), entries));
-      writeFileSync(restoreMarkerOf(this.#folder), '');
+      await read((store, entries) => writeFolderTree(stagedOf(store), entries));
+      writeFileSync(restoreMarkerPathOf(this.#folder), '');
       await syncFolder(this.#folder);
       for (const store of backedUpFolders) {
         const from = stagedOf(store);
@@ -175,7 +175,7 @@ export class UpDataLocation implements ProjectDataLocation {
           renameSync(join(from, name), join(to, name));
         await syncFolder(to);
       }
-      rmSync(restoreMarkerOf(this.#folder));
+      rmSync(restoreMarkerPathOf(this.#folder));
       await syncFolder(this.#folder);
     } finally {
       for (const store of backedUpFolders) remove(stagedOf(store));
@@ -203,11 +203,11 @@ export class UpDataLocation implements ProjectDataLocation {
     const record = {
       id: randomUUID(),
       pid,
-      startTicks: processInfoOf(pid)?.startTicks,
+      startTicks: readOsProcessDetails(pid)?.startTicks,
       startedAt: new Date().toISOString(),
       config: this.#configFile,
     };
-    const claim = await claimFolder(
+    const claim = await claimDataFolder(
       this.#folder,
       record,
       async ({ id }) => found.kind !== 'dead' || found.record.id !== id,
@@ -216,7 +216,7 @@ export class UpDataLocation implements ProjectDataLocation {
       const text = `Another holdfast command (pid ${claim.holder.pid}) is using ${this.#folder}.`;
       throw new HoldfastError('failed_precondition', `${text} Wait for it, or stop it.`);
     }
-    process.once('exit', () => releaseFolder(this.#folder, record.id));
+    process.once('exit', () => releaseDataFolder(this.#folder, record.id));
     // Waits for the services of a killed `up` to exit, because they may still be writing.
     if (claim.replaced?.port !== undefined) await setTimeout(limits.orphansWaitMaxMs);
     return undefined;

@@ -1,16 +1,16 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessAction } from '../../operations/control/index.ts';
-import { commandError, exitCodes, type Invocation, UsageError } from '../invocation.ts';
+import { type CommandInvocation, commandError, exitCodes, UsageError } from '../invocation.ts';
 import { actionWarnings } from '../up/core/action-warnings.ts';
 import { withUndoCommand } from '../up/core/describe.ts';
-import { requireUp } from './not-running.ts';
+import { requireRunningUp } from './not-running.ts';
 
 /** Has the running `up` carry out one action. Resolves to the exit code. */
 export async function runProcessAction(
   action: ProcessAction,
-  { args, dataFolder, out, err }: Invocation,
+  { args, dataFolder, out, err }: CommandInvocation,
 ): Promise<number> {
-  const { client, list } = await requireUp(dataFolder);
+  const { client, list } = await requireRunningUp(dataFolder);
   err.lines(actionWarnings(action, list.processes, args));
   const { results } = await client.act({ action, names: args }).catch((error: unknown) => {
     if (!(error instanceof HoldfastError)) throw commandError('holdfast up ended before it was done.');

@@ -9,7 +9,7 @@ import { openDataLocation } from '../backup/open-site.ts';
 import { whilePaused } from '../backup/pause.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
 import { backedUpFolders } from '../backup/up-site.ts';
-import { commandError, exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { type CommandInvocation, commandError, exitCodes, type RunCommand } from '../invocation.ts';
 
 /** `holdfast backup <file>` */
 export const run: RunCommand = async (invocation) => {
@@ -34,7 +34,7 @@ export const run: RunCommand = async (invocation) => {
   return exitCodes.failed;
 };
 
-function checkDestination(file: string, { options, dataFolder }: Invocation): void {
+function checkDestination(file: string, { options, dataFolder }: CommandInvocation): void {
   if (backedUpFolders.some((store) => `${file}${sep}`.startsWith(join(dataFolder, store, sep)))) {
     throw commandError(`${file} is inside the data that it would hold: choose another folder.`);
   }

@@ -1,4 +1,4 @@
-import { isRunning, type ProcessRow } from '../../operations/control/index.ts';
+import { isProcessRowRunning, type ProcessRow } from '../../operations/control/index.ts';
 import { commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { plural, suggestName } from '../terminal/text.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
@@ -14,7 +14,7 @@ export const run: RunCommand = async (invocation) => {
   const { processes, key } = await findCluster(invocation);
   const service = serviceOf(name, processes);
   if (service !== name) err.line(`${name} is an instance of ${service}, and that is explained.`);
-  const live = processes.filter(isRunning);
+  const live = processes.filter(isProcessRowRunning);
   const responses = await Promise.all(live.map((row) => explainUpstreams(row, service, key, invocation)));
   const callers = responses.flatMap((response) => (response?.upstreams.length ? [response] : []));
   if (options.json) out.json(callers);

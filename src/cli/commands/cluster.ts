@@ -1,10 +1,10 @@
-import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import {
   type ClusterAddresses,
   type ProcessRow,
   registeredProcesses,
 } from '../../operations/control/index.ts';
-import { commandError, type Invocation } from '../invocation.ts';
+import { type CommandInvocation, commandError } from '../invocation.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
 import { notRunningText } from './not-running.ts';
@@ -19,7 +19,7 @@ export interface RunningCluster {
  * Finds the running processes: through the `holdfast up` of the data folder, or else through the registry
  * that `HOLDFAST_REGISTRY` names. `HOLDFAST_SERVE` overrides both. Throws if none responds.
  */
-export async function findCluster({ dataFolder, environment }: Invocation): Promise<RunningCluster> {
+export async function findCluster({ dataFolder, environment }: CommandInvocation): Promise<RunningCluster> {
   const served = environment.HOLDFAST_SERVE ? await deploymentFromEnvironment(environment) : undefined;
   if (served !== undefined) return { processes: await registeredProcesses(served), key: served.key };
 
@@ -45,6 +45,6 @@ export async function deploymentFromEnvironment(
   const collector = environment.HOLDFAST_COLLECTOR || undefined;
   if (served !== undefined) return { registries: [], served, collector, key };
   if (registries.length === 0) return undefined;
-  if (clusterTls()) secureConnectionsTo(() => true);
+  if (clusterTls()) useMutualTlsFor(() => true);
   return { registries, collector, key };
 }

@@ -2,7 +2,7 @@ import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
 import { errorFromWire, type WireError } from '../../operations/control/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
-import { commandError, type Invocation, UsageError } from '../invocation.ts';
+import { type CommandInvocation, commandError, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import type { LogLine } from './log-reader.ts';
 
@@ -34,7 +34,7 @@ export async function showCollectorLogs(
   collector: string,
   count: number,
   show: (lines: readonly LogLine[]) => void,
-  { args, options, environment, out, err }: Invocation,
+  { args, options, environment, out, err }: CommandInvocation,
 ): Promise<void> {
   const request = async (path: string, parameters: object, isEndless = false): Promise<Response> => {
     const url = new URL(`/v1/${path}?${new URLSearchParams({ ...parameters })}`, collector);

@@ -1,7 +1,7 @@
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import { type ProcessRow, processUrlOf } from '../../operations/control/index.ts';
 import type { CommandContext, Topology } from '../../operations/topology/index.ts';
-import type { Invocation } from '../invocation.ts';
+import type { CommandInvocation } from '../invocation.ts';
 import { ProgressBar } from '../terminal/progress.ts';
 import { findRunningSupervisor, type SupervisorLookup } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
@@ -12,7 +12,7 @@ import { readClusterKey } from '../up/driver/data-folder.ts';
  */
 export async function commandContext(
   topology: Topology,
-  { args, dataFolder, environment, out, err }: Invocation,
+  { args, dataFolder, environment, out, err }: CommandInvocation,
   deployed: readonly ProcessRow[] = [],
 ): Promise<{
   readonly context: CommandContext;

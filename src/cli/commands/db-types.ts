@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
-import type { Invocation } from '../invocation.ts';
+import type { CommandInvocation } from '../invocation.ts';
 import { displayPath } from '../workspace.ts';
 
 /** The types of `orders.ts` are in `orders.tables.ts`. A service of an installed package has no such file. */
@@ -13,10 +13,10 @@ export function typesFileOf({ main, program }: ProcessSpec, configFolder: string
 }
 
 /** Writes the types of one service, or with `--check` only compares them. Returns whether that succeeded. */
-export function saveTypes(
+export function saveTableTypes(
   file: string,
   source: string,
-  { options, folder, out, err }: Invocation,
+  { options, folder, out, err }: CommandInvocation,
 ): boolean {
   const name = displayPath(file, folder);
   const before = existsSync(file) ? readFileSync(file, 'utf8') : undefined;

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { DatabaseReport } from '../../application/service/index.ts';
 import { type ProcessSpec, programVariables } from '../../operations/topology/index.ts';
-import { exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { type CommandInvocation, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { serviceSpecs } from '../service-specs.ts';
 import { plainTable } from '../terminal/table.ts';
 import { nodeArguments } from '../up/driver/launch.ts';
 import { loopback } from '../up/options.ts';
-import { saveTypes, typesFileOf } from './db-types.ts';
+import { saveTableTypes, typesFileOf } from './db-types.ts';
 import { type Project, requireProject } from './project.ts';
-import { checkServices } from './services.ts';
+import { checkServiceNames } from './services.ts';
 
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
 
@@ -32,7 +32,7 @@ export const run: RunCommand = async (invocation) => {
     throw new UsageError('--postgres must be like postgres://user:password@host:5432/name.');
   const project = await requireProject(invocation);
   const services = await serviceSpecs(withValidPorts(project.topology.processes), project.dataFolder);
-  checkServices(names, [...services.keys()]);
+  checkServiceNames(names, [...services.keys()]);
   const chosen = [...services.values()].filter(
     ({ service }) => names.length === 0 || names.includes(service),
   );
@@ -54,7 +54,7 @@ async function writeTypes(
   specs: readonly ProcessSpec[],
   query: Query,
   configFolder: string,
-  invocation: Invocation,
+  invocation: CommandInvocation,
 ): Promise<number> {
   const { args, out, err } = invocation;
   const outcomes: boolean[] = [];
@@ -63,7 +63,7 @@ async function writeTypes(
     const report = file === undefined ? undefined : await query(spec);
     if (file !== undefined && report?.kind === 'types') {
       err.lines(report.warnings.map((warning) => `${spec.service}: ${warning}`));
-      outcomes.push(saveTypes(file, report.source, invocation));
+      outcomes.push(saveTableTypes(file, report.source, invocation));
     } else if (report?.kind === 'failed' || args.length > 1) {
       const why = report?.kind === 'failed' ? report.error : 'It has no migrations in this project.';
       err.line(`${spec.service}: ${why}`);
@@ -77,7 +77,7 @@ async function writeTypes(
 async function showDatabases(
   specs: readonly ProcessSpec[],
   query: Query,
-  invocation: Invocation,
+  invocation: CommandInvocation,
 ): Promise<number> {
   const { args, options, out, err } = invocation;
   const [command, ...names] = args;
@@ -165,7 +165,7 @@ function schemaText({ version, latest }: Found): string {
   return version === latest ? `${version} (up to date)` : `${version} (${latest - version} pending)`;
 }
 
-function statusLines(found: readonly Found[], { out }: Invocation): string[] {
+function statusLines(found: readonly Found[], { out }: CommandInvocation): string[] {
   const rows = found.flatMap((each) => {
     const start = [each.service, each.system, schemaText(each)];
     if (each.servers.length === 0) return [[...start, '-', 'not created']];

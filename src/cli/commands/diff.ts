@@ -5,7 +5,7 @@ import {
   type ReleaseChange,
   readRelease,
 } from '../../operations/releases/index.ts';
-import { commandError, exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { type CommandInvocation, commandError, exitCodes, type RunCommand } from '../invocation.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { requireProject } from './project.ts';
 
@@ -30,7 +30,7 @@ export const run: RunCommand = async (invocation) => {
 };
 
 async function findChanges(
-  { args: [old = ''], folder, environment, err }: Invocation,
+  { args: [old = ''], folder, environment, err }: CommandInvocation,
   configFile: string,
 ): Promise<ReleaseChange[]> {
   const read = (file: string, which: string): ReturnType<typeof readRelease> =>
@@ -45,7 +45,7 @@ async function findChanges(
 }
 
 function showChanges(
-  { args: [old], out }: Invocation,
+  { args: [old], out }: CommandInvocation,
   changes: readonly ReleaseChange[],
   acceptedCount: number,
 ): void {

@@ -3,7 +3,7 @@ import { commandError, type RunCommand } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { stoppedText } from '../up/core/describe.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
-import { isAlive } from '../up/driver/run-file.ts';
+import { isSupervisorAlive } from '../up/driver/run-file.ts';
 import { notRunningText } from './not-running.ts';
 
 export const run: RunCommand = async ({ dataFolder, out }) => {
@@ -15,6 +15,7 @@ export const run: RunCommand = async ({ dataFolder, out }) => {
   const done = await found.client.down().catch(() => undefined);
   // `up` itself ends a moment after its last process.
   const endMs = performance.now() + limits.killWaitMaxMs;
-  while (isAlive(found.client.record) && performance.now() < endMs) await setTimeout(limits.portPollMs);
+  while (isSupervisorAlive(found.client.record) && performance.now() < endMs)
+    await setTimeout(limits.portPollMs);
   out.line(done ? stoppedText(done) : 'Stopped.');
 };

@@ -12,16 +12,22 @@ import {
   planAllDrills,
   runnableDrills,
 } from '../drill/plan.ts';
-import { writeReport } from '../drill/report.ts';
-import { type DrillEnd, runDrill } from '../drill/run.ts';
+import { writeDrillReport } from '../drill/report.ts';
+import { type DrillOutcome, runDrill } from '../drill/run.ts';
 import type { DrillControl, DrilledProcess } from '../drill/target.ts';
 import { verdictLines } from '../drill/verdict.ts';
-import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import {
+  type CommandInvocation,
+  commandError,
+  exitCodes,
+  type RunCommand,
+  UsageError,
+} from '../invocation.ts';
 import { plainTable } from '../terminal/table.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { displayPath } from '../workspace.ts';
 import { commandContext } from './context.ts';
-import { notRunningText, requireUp } from './not-running.ts';
+import { notRunningText, requireRunningUp } from './not-running.ts';
 import { requireProject } from './project.ts';
 
 /** Where drills run: under `up`, or on a Compose stack. */
@@ -74,7 +80,7 @@ export const run: RunCommand = async (invocation) => {
 };
 
 /** Applies `--scenario`, which replaces the clients of every system. */
-async function withScenario(topology: Topology, { options, folder }: Invocation): Promise<Topology> {
+async function withScenario(topology: Topology, { options, folder }: CommandInvocation): Promise<Topology> {
   if (options.scenario === undefined) return topology;
   const { scenarioFromFile } = await import('../../operations/scenario/index.ts');
   const scenario = scenarioFromFile(resolve(folder, options.scenario));
@@ -86,15 +92,15 @@ async function withScenario(topology: Topology, { options, folder }: Invocation)
  * Returns `--scenario` with a path relative to the project, which is also valid in the image's working
  * folder.
  */
-function scenarioInImage({ options, folder }: Invocation, home: string): string[] {
+function scenarioInImage({ options, folder }: CommandInvocation, home: string): string[] {
   if (options.scenario === undefined) return [];
   return ['--scenario', relative(home, resolve(folder, options.scenario)).replaceAll(sep, '/')];
 }
 
-async function stop({ options, dataFolder, out }: Invocation): Promise<number> {
+async function stop({ options, dataFolder, out }: CommandInvocation): Promise<number> {
   if (options.compose === true)
     throw new UsageError('A drill on a Compose stack is stopped with Ctrl-C, in its own terminal.');
-  const { client } = await requireUp(dataFolder);
+  const { client } = await requireRunningUp(dataFolder);
   const { stopped, healed } = await client.drills.stop();
   const text = stopped && `The drill ${stopped.drill} of ${stopped.system} is stopped`;
   if (!healed) throw commandError(`${text}, but not all are ready again. See: npx holdfast ps`);
@@ -102,7 +108,7 @@ async function stop({ options, dataFolder, out }: Invocation): Promise<number> {
   return exitCodes.fine;
 }
 
-function list({ out, options }: Invocation, topology: Topology): number {
+function list({ out, options }: CommandInvocation, topology: Topology): number {
   const all = planAllDrills(topology).filter(({ drill }) => drill.isPortable || options.compose !== true);
   const command = `npx holdfast drill${options.compose === true ? ' --compose' : ''}`;
   const rows = [...Map.groupBy(all, ({ drill }) => drill.name)].map(([name, same]) => {
@@ -115,7 +121,7 @@ function list({ out, options }: Invocation, topology: Topology): number {
 }
 
 async function runAll(
-  invocation: Invocation,
+  invocation: CommandInvocation,
   context: CommandContext,
   { client, rows, planned }: Site,
   interrupted: AbortSignal,
@@ -139,7 +145,7 @@ async function runAll(
         onEvent: (event) => show(invocation, drill.summary, event),
         keep: async (report) => {
           try {
-            page = await writeReport(context.dataFolder, report);
+            page = await writeDrillReport(context.dataFolder, report);
           } catch (error) {
             err.line(`The report cannot be written: ${describeError(error)}`);
           }
@@ -165,7 +171,7 @@ async function runAll(
   return reports.every(({ ok }) => ok) ? exitCodes.fine : exitCodes.failed;
 }
 
-function unjudgedText(end: Exclude<DrillEnd, { readonly kind: 'judged' }>, ps: string): string {
+function unjudgedText(end: Exclude<DrillOutcome, { readonly kind: 'judged' }>, ps: string): string {
   if (end.kind === 'lost')
     return 'Another user has stopped the drill, or holdfast up has ended: no verdict.';
   const state = end.healed ? 'All faults are removed.' : `Not all are ready again: ${ps} shows which.`;
@@ -174,7 +180,7 @@ function unjudgedText(end: Exclude<DrillEnd, { readonly kind: 'judged' }>, ps: s
 
 /** Reports the drills in planned order. After one without a verdict, no further drill starts. */
 function summarise(
-  { out }: Invocation,
+  { out }: CommandInvocation,
   planned: readonly PlannedDrill[],
   reports: readonly DrillReport[],
 ): void {
@@ -186,7 +192,7 @@ function summarise(
     out.line(`  no verdict: ${drill.name} of ${system.name}`);
 }
 
-function show({ out, options }: Invocation, summary: string, event: DrillEvent): void {
+function show({ out, options }: CommandInvocation, summary: string, event: DrillEvent): void {
   if (options.json === true) out.exact(JSON.stringify(event));
   else if (event.type === 'begun') out.line(`${out.bold(`${event.drill} of ${event.system}`)}: ${summary}`);
   else if (event.type === 'broken' || event.type === 'healed') out.line(`    ${event.text}`);

@@ -1,11 +1,11 @@
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
 import { type ProcessRow, processUrlOf } from '../../operations/control/index.ts';
-import type { Invocation } from '../invocation.ts';
+import type { CommandInvocation } from '../invocation.ts';
 import { limits } from '../limits.ts';
 
 /** A running process's view of the services that it calls. */
-export interface CallerView {
+export interface CallerUpstreamsView {
   readonly caller: string;
   readonly upstreams: readonly UpstreamState[];
 }
@@ -15,8 +15,8 @@ export async function explainUpstreams(
   row: ProcessRow,
   service: string,
   key: string | undefined,
-  { err }: Invocation,
-): Promise<CallerView | undefined> {
+  { err }: CommandInvocation,
+): Promise<CallerUpstreamsView | undefined> {
   const { instance, state } = row;
   if (state === 'paused') {
     err.line(`${instance} is paused: it cannot report its upstreams.`);
@@ -24,7 +24,7 @@ export async function explainUpstreams(
   }
   try {
     const path = `/_holdfast/calls?service=${encodeURIComponent(service)}`;
-    const { upstreams } = (await getJson(row, path, key)) as Omit<CallerView, 'caller'>;
+    const { upstreams } = (await getJson(row, path, key)) as Omit<CallerUpstreamsView, 'caller'>;
     return { caller: instance, upstreams };
   } catch (error) {
     err.line(`${instance} does not report its upstreams (${describeError(error)}).`);

@@ -3,14 +3,14 @@ import { resolve } from 'node:path';
 import { decodeTextFile, describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { type GatewayConfig, gatewayJsonSchema } from '../../operations/topology/index.ts';
 import {
+  configFileVariable,
   explainRoute,
-  fileVariable,
   gatewayDefaults,
   gatewayRules,
   gatewayWarnings,
   parseGatewayConfig,
 } from '../../servers/gateway/config/index.ts';
-import { type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { type CommandInvocation, type RunCommand, UsageError } from '../invocation.ts';
 import { plural } from '../terminal/text.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
@@ -28,7 +28,7 @@ export const run: RunCommand = async (invocation) => {
   throw new UsageError(`${usage} See: npx holdfast gateway --help`);
 };
 
-async function validate(file: string | undefined, invocation: Invocation): Promise<void> {
+async function validate(file: string | undefined, invocation: CommandInvocation): Promise<void> {
   const { config, from } = await configOf(file, invocation);
   const services = plural(new Set(config.routes.map(({ service }) => service)).size, 'service');
   const warnings = gatewayWarnings(config);
@@ -38,7 +38,7 @@ async function validate(file: string | undefined, invocation: Invocation): Promi
   invocation.out.line(`${from} ${verdict}: ${plural(config.routes.length, 'route')} to ${services}.`);
 }
 
-async function explain(url: string, invocation: Invocation): Promise<void> {
+async function explain(url: string, invocation: CommandInvocation): Promise<void> {
   const { options, environment, out } = invocation;
   const { config, variables } = await configOf(options.file, invocation);
   const rules = gatewayRules(config, gatewayDefaults({ ...environment, ...variables }));
@@ -48,7 +48,7 @@ async function explain(url: string, invocation: Invocation): Promise<void> {
 }
 
 /** Prints the running gateway's view of the service's instances. */
-async function showInstances(service: string, invocation: Invocation): Promise<void> {
+async function showInstances(service: string, invocation: CommandInvocation): Promise<void> {
   const { dataFolder, out, err } = invocation;
   const found = await findRunningSupervisor(dataFolder);
   const gateway = found.kind === 'running' && found.list.processes.find((row) => row.service === 'gateway');
@@ -68,13 +68,13 @@ interface FoundConfig {
 }
 
 /** Loads the config from the given file, else the topology's gateway file, else the topology's routes. */
-async function configOf(file: string | undefined, invocation: Invocation): Promise<FoundConfig> {
+async function configOf(file: string | undefined, invocation: CommandInvocation): Promise<FoundConfig> {
   if (file !== undefined)
     return { config: readConfig(resolve(invocation.folder, file), file), from: file, variables: {} };
   const { topology, configFile } = await requireProject(invocation);
   const { processes, gateway } = topology;
   const variables = processes.find(({ role }) => role === 'gateway')?.env ?? {};
-  const own = variables[fileVariable];
+  const own = variables[configFileVariable];
   if (own === undefined) return { config: gateway, from: invocation.config, variables };
   return { config: readConfig(resolve(configFile, '..', own), own), from: own, variables };
 }

@@ -6,7 +6,7 @@ import { exampleNames, type ProjectFiles, projectFiles } from '../init/project.t
 import { addHoldfastDependency } from '../init/source.ts';
 import { commandError, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
 import { suggestName } from '../terminal/text.ts';
-import { configNames } from '../workspace.ts';
+import { configFileNames } from '../workspace.ts';
 
 /** Existing files with these names are kept. Any other existing file stops `init`. */
 const keepable = ['package.json', 'tsconfig.json', '.gitignore', 'Dockerfile', '.dockerignore'];
@@ -25,7 +25,7 @@ export const run: RunCommand = async ({ args: [name = '.'], options: { example }
     files.set('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
     const kept = keepable.filter(exists);
     for (const file of kept) files.delete(file);
-    const conflicts = [...new Set([...configNames, ...files.keys()])].filter(exists);
+    const conflicts = [...new Set([...configFileNames, ...files.keys()])].filter(exists);
     if (conflicts.length > 0) {
       const names = conflicts.slice(0, 5).join(', ');
       err.line(`Nothing was written, because ${target} already has ${names}. Choose another folder.`);

@@ -1,6 +1,12 @@
 import { type JobDetails, type JobsStatus, jobsPath } from '../../application/jobs/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import {
+  type CommandInvocation,
+  commandError,
+  exitCodes,
+  type RunCommand,
+  UsageError,
+} from '../invocation.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
 import { plural } from '../terminal/text.ts';
 import {
@@ -41,7 +47,10 @@ export const run: RunCommand = async (invocation) => {
 };
 
 /** Returns the response, and the lines that describe it. */
-async function act(request: ServiceRequester, { args, out }: Invocation): Promise<[unknown, string[]]> {
+async function act(
+  request: ServiceRequester,
+  { args, out }: CommandInvocation,
+): Promise<[unknown, string[]]> {
   const [action, service = '', target, detail] = args;
   const post = <Response>(path: string, body: object) =>
     request<Response>(service, `${jobsPath}/${path}`, body);

@@ -1,6 +1,6 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { LoadContext, SystemLoad, Topology } from '../../operations/topology/index.ts';
-import { commandError, type Invocation, UsageError } from '../invocation.ts';
+import { type CommandInvocation, commandError, UsageError } from '../invocation.ts';
 import type { SupervisorLookup } from '../up/driver/control-client.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { commandContext } from './context.ts';
@@ -12,7 +12,7 @@ export async function runLoad(
   load: SystemLoad,
   options: LoadContext['options'],
   topology: Topology,
-  invocation: Invocation,
+  invocation: CommandInvocation,
 ): Promise<number> {
   const { context, found, progress } = await commandContext(topology, invocation);
   const kill = (instance: string): Promise<void> => killInstance(found, instance, context.dataFolder);

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
 import { commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
@@ -19,7 +19,7 @@ export const run: RunCommand = async (invocation) => {
 
   const collector = environment.HOLDFAST_COLLECTOR;
   if (collector) {
-    if (clusterTls()) secureConnectionsTo(() => true);
+    if (clusterTls()) useMutualTlsFor(() => true);
     const { showCollectorLogs } = await import('./collector-logs.ts');
     return showCollectorLogs(collector, count, printer(out, []), invocation);
   }

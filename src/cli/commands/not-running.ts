@@ -1,10 +1,10 @@
 import { describeError } from '../../foundation/std/index.ts';
 import { commandError } from '../invocation.ts';
 import { findRunningSupervisor, type SupervisorLookup } from '../up/driver/control-client.ts';
-import { runFileOf } from '../up/driver/run-file.ts';
+import { runFilePathOf } from '../up/driver/run-file.ts';
 
 /** Finds the running `up`. Throws if there is none that responds. */
-export async function requireUp(
+export async function requireRunningUp(
   dataFolder: string,
 ): Promise<Extract<SupervisorLookup, { kind: 'running' }>> {
   const found = await findRunningSupervisor(dataFolder);
@@ -37,7 +37,7 @@ export function notRunningText(
       );
     case 'unreadable':
       return (
-        `${runFileOf(dataFolder)} cannot be read (${describeError(found.error)}), and no running ` +
+        `${runFilePathOf(dataFolder)} cannot be read (${describeError(found.error)}), and no running ` +
         'holdfast up has mended it. Start one with: npx holdfast up'
       );
   }

@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { loadTopology, type Topology } from '../../operations/topology/index.ts';
-import { commandError, type Invocation } from '../invocation.ts';
+import { type CommandInvocation, commandError } from '../invocation.ts';
 import { noConfigText } from '../workspace.ts';
 
 export interface Project {
@@ -11,7 +11,7 @@ export interface Project {
 
 /** Loads the config with these systems, or with all. Throws `not_found` for an unknown system. */
 export async function requireProject(
-  invocation: Invocation,
+  invocation: CommandInvocation,
   systems?: readonly string[],
 ): Promise<Project> {
   const { configFile, dataFolder, options, folder } = invocation;
@@ -22,7 +22,7 @@ export async function requireProject(
 }
 
 /** Prints what is wrong, and resolves to undefined, if the config cannot be used. */
-export function loadProject(invocation: Invocation): Promise<Project | undefined> {
+export function loadProject(invocation: CommandInvocation): Promise<Project | undefined> {
   return requireProject(invocation).catch((error: unknown) => {
     if (!(error instanceof HoldfastError)) throw error;
     invocation.err.line(error.message);

@@ -12,7 +12,7 @@ import {
 import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { readPackageManifest } from '../init/monorepo.ts';
 import { packageFolder } from '../init/project.ts';
-import { commandError, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { type CommandInvocation, commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { imageBuild, imageFiles, imageWarnings, isImageFileReplaceable } from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { displayPath } from '../workspace.ts';
@@ -90,7 +90,7 @@ export const run: RunCommand = async (invocation) => {
   }
 };
 
-function usageProblem({ args: [target], options }: Invocation): string | undefined {
+function usageProblem({ args: [target], options }: CommandInvocation): string | undefined {
   if (target !== 'compose' && target !== 'kubernetes') {
     return `"${target}" cannot be rendered: use compose or kubernetes.`;
   }
@@ -103,7 +103,12 @@ function usageProblem({ args: [target], options }: Invocation): string | undefin
   return ingressProblem(options);
 }
 
-function ingressProblem({ ingress, route, host, proxies }: Invocation['options']): string | undefined {
+function ingressProblem({
+  ingress,
+  route,
+  host,
+  proxies,
+}: CommandInvocation['options']): string | undefined {
   if (ingress && route) return 'Use --ingress or --route, not both.';
   if (!ingress && !route) return (host ?? proxies) && '--host and --proxies need --ingress or --route.';
   if (proxies === undefined) {
@@ -118,7 +123,12 @@ function ingressProblem({ ingress, route, host, proxies }: Invocation['options']
   return invalid && `--proxies has "${invalid}", which is not a CIDR like 10.0.0.0/24.`;
 }
 
-function ingressOf({ ingress, route = '', host, proxies }: Invocation['options']): Ingress | undefined {
+function ingressOf({
+  ingress,
+  route = '',
+  host,
+  proxies,
+}: CommandInvocation['options']): Ingress | undefined {
   if (proxies === undefined) return undefined;
   const [namespace = '', name = ''] = route.split('/');
   return {
@@ -132,7 +142,7 @@ function ingressOf({ ingress, route = '', host, proxies }: Invocation['options']
  * Returns the services that would use SQLite. Only a service's own code knows whether it has a database, so
  * each candidate is queried.
  */
-async function onSqlite(project: Project, { environment, err }: Invocation): Promise<string[]> {
+async function onSqlite(project: Project, { environment, err }: CommandInvocation): Promise<string[]> {
   const { topology, dataFolder } = project;
   const doubtful = possibleSqliteUsers(topology).map(({ instance }) => instance);
   const services: string[] = [];

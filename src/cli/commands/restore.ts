@@ -6,7 +6,13 @@ import { describeError } from '../../foundation/std/index.ts';
 import { type BackupManifest, readArchive, verifyArchive } from '../backup/archive.ts';
 import { openDataLocation } from '../backup/open-site.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
-import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import {
+  type CommandInvocation,
+  commandError,
+  exitCodes,
+  type RunCommand,
+  UsageError,
+} from '../invocation.ts';
 import { runProcessAction } from './act.ts';
 
 /**
@@ -65,7 +71,7 @@ function checkFit(
   }
 }
 
-async function confirm(warning: string, { options, out }: Invocation): Promise<void> {
+async function confirm(warning: string, { options, out }: CommandInvocation): Promise<void> {
   if (options.yes) return;
   if (!process.stdin.isTTY) throw commandError(`${warning} Add --yes to confirm that.`);
   out.write(`${warning}\nType yes to continue: `);

@@ -7,7 +7,7 @@ import { describeError } from '../../foundation/std/index.ts';
 import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
 import { commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
-import { restoreMarkerOf } from '../up/driver/data-folder.ts';
+import { restoreMarkerPathOf } from '../up/driver/data-folder.ts';
 
 const keyName = 'cluster-key';
 /** How long the old key stays valid for calls that were begun with it. */
@@ -25,7 +25,7 @@ export const run: RunCommand = async ({ args: [action], environment, out }) => {
     const command = 'docker compose run --rm secrets holdfast secrets [rotate]';
     throw new UsageError(`This runs in a container of compose.yaml: ${command}`);
   }
-  if (existsSync(restoreMarkerOf(home)))
+  if (existsSync(restoreMarkerPathOf(home)))
     throw commandError('A restore was interrupted: run holdfast restore again.');
   const lines = shares
     .trim()

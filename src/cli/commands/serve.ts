@@ -7,7 +7,7 @@ import type { RunCommand } from '../invocation.ts';
 import { launcherVariable, watchParents } from '../up/driver/parents.ts';
 import { loopback } from '../up/options.ts';
 import { requireProject } from './project.ts';
-import { checkServices } from './services.ts';
+import { checkServiceNames } from './services.ts';
 
 /** `holdfast serve [service...]`: the config's services and routes in this process, until a signal. */
 export const run: RunCommand = async (invocation) => {
@@ -15,7 +15,7 @@ export const run: RunCommand = async (invocation) => {
   const systems = environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean);
   const { topology, configFile, dataFolder } = await requireProject(invocation, systems);
   const names = topology.processes.filter(({ role }) => role === 'service').map(({ service }) => service);
-  checkServices(only, [...new Set(names)]);
+  checkServiceNames(only, [...new Set(names)]);
 
   const folder = dirname(configFile);
   process.chdir(folder);

@@ -2,7 +2,7 @@
 
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { requestJson } from '../../operations/control/index.ts';
-import { exitCodes, type Invocation, UsageError } from '../invocation.ts';
+import { type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
 import { plainTable } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';
@@ -16,7 +16,7 @@ export type ServiceRequester = <Response>(
 ) => Promise<Response>;
 
 /** Throws if one of `names` is not among the services. */
-export function checkServices(names: readonly string[], services: readonly string[]): void {
+export function checkServiceNames(names: readonly string[], services: readonly string[]): void {
   const unknown = names.find((name) => !services.includes(name));
   if (unknown === undefined) return;
   throw new UsageError(`There is no service ${unknown}. The services are: ${services.join(', ')}.`);
@@ -24,13 +24,13 @@ export function checkServices(names: readonly string[], services: readonly strin
 
 /** Throws if nothing is running, or if one of `names` is not a service. */
 export async function connectToServices(
-  invocation: Invocation,
+  invocation: CommandInvocation,
   names: readonly string[],
 ): Promise<{ services: string[]; request: ServiceRequester }> {
   const cluster = await findCluster(invocation);
   const rows = cluster.processes.filter(({ role }) => role === 'service');
   const services = [...new Set(rows.map((row) => row.service))];
-  checkServices(names, services);
+  checkServiceNames(names, services);
   const request: ServiceRequester = (service, path, body) => {
     const row = rows.find((each) => each.service === service && each.state === 'ready');
     if (row !== undefined)
@@ -54,7 +54,7 @@ export async function listStatuses<Status>(
   services: readonly string[],
   request: ServiceRequester,
   { path, field, linesOf, none }: Listing<Status>,
-  { options, out, err }: Invocation,
+  { options, out, err }: CommandInvocation,
 ): Promise<number> {
   const statuses: (Status & { service: string })[] = [];
   let hasFailed = false;

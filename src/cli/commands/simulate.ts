@@ -4,18 +4,24 @@ import { dirname, join, resolve } from 'node:path';
 import { describeError, didYouMean } from '../../foundation/std/index.ts';
 import type { ResolvedSystem } from '../../operations/topology/index.ts';
 import {
-  failuresOf,
-  junitOf,
+  failingFindingsOf,
+  formatJunitXml,
+  SeedResultTally,
   type SuiteResult,
   simulateLimits,
-  Tally,
 } from '../../verification/simulate/index.ts';
-import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
-import { showResult } from '../simulate/output.ts';
-import { programTask } from '../simulate/program.ts';
+import {
+  type CommandInvocation,
+  commandError,
+  exitCodes,
+  type RunCommand,
+  UsageError,
+} from '../invocation.ts';
+import { showSuiteResult } from '../simulate/output.ts';
+import { standaloneProgramTask } from '../simulate/program.ts';
 import { withOlderRelease } from '../simulate/rollout.ts';
-import type { WorkerTask } from '../simulate/wire.ts';
-import { type SeedSchedule, WorkerPool } from '../simulate/workers.ts';
+import type { SimulationWorkerTask } from '../simulate/wire.ts';
+import { type SeedSchedule, SimulationWorkerPool } from '../simulate/workers.ts';
 import { ProgressBar } from '../terminal/progress.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { type Project, requireProject } from './project.ts';
@@ -23,7 +29,7 @@ import { type Project, requireProject } from './project.ts';
 /** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
 export const run: RunCommand = async (invocation) => {
   const schedule = scheduleOf(invocation);
-  const ofProgram = programTask(invocation);
+  const ofProgram = standaloneProgramTask(invocation);
   const planned = ofProgram ? [ofProgram] : tasksOf(invocation, await requireProject(invocation));
   const tasks = withOlderRelease(invocation, planned);
 
@@ -33,10 +39,11 @@ export const run: RunCommand = async (invocation) => {
       const share = { ...schedule, budgetMs: schedule.budgetMs / tasks.length };
       const result = await simulate(invocation, task, share, interrupted);
       results.push(result);
-      showResult(invocation, result);
+      showSuiteResult(invocation, result);
       writeJunit(invocation, results);
 
-      const hasFailed = result.failure !== undefined || failuresOf(result.summary.exploration).length > 0;
+      const hasFailed =
+        result.failure !== undefined || failingFindingsOf(result.summary.exploration).length > 0;
       if (interrupted.aborted) return exitCodes.interrupted;
       if (hasFailed) return exitCodes.failed;
     }
@@ -44,7 +51,7 @@ export const run: RunCommand = async (invocation) => {
   });
 };
 
-function scheduleOf({ options }: Invocation): SeedSchedule {
+function scheduleOf({ options }: CommandInvocation): SeedSchedule {
   const read = (name: 'seed' | 'seeds' | 'workers' | 'budget', min: number, fallback: number): number => {
     const text = options[name];
     if (text === undefined) return fallback;
@@ -69,17 +76,17 @@ function scheduleOf({ options }: Invocation): SeedSchedule {
 }
 
 function tasksOf(
-  { args: [given], options, folder, environment }: Invocation,
+  { args: [given], options, folder, environment }: CommandInvocation,
   project: Project,
-): WorkerTask[] {
+): SimulationWorkerTask[] {
   const { topology, configFile, dataFolder } = project;
   const postgres = options.postgres === true ? environment.DATABASE_URL : options.postgres;
   if (options.postgres === true && !postgres)
     throw new UsageError('--postgres needs a URL, or DATABASE_URL.');
   const taskOf = (
     named: string | undefined,
-    own: Pick<WorkerTask, 'systems' | 'file' | 'system'>,
-  ): WorkerTask => {
+    own: Pick<SimulationWorkerTask, 'systems' | 'file' | 'system'>,
+  ): SimulationWorkerTask => {
     // The flags of the replay command. The PostgreSQL URL is not repeated, because it may contain a password.
     const flags = [
       options.config && `--config ${options.config}`,
@@ -102,7 +109,7 @@ function tasksOf(
   // The services of the config's own application may call the services of any system.
   const isApp = ({ services }: ResolvedSystem): boolean =>
     topology.processes.some(({ service, program }) => program && services.includes(service));
-  const ofSystem = (system: ResolvedSystem): WorkerTask =>
+  const ofSystem = (system: ResolvedSystem): SimulationWorkerTask =>
     taskOf(topology.systems.length > 1 ? system.name : undefined, {
       systems: isApp(system) ? undefined : [system.name],
       system: system.scenario && system.name,
@@ -123,8 +130,8 @@ function tasksOf(
 }
 
 async function simulate(
-  { args, options, out, err }: Invocation,
-  task: WorkerTask,
+  { args, options, out, err }: CommandInvocation,
+  task: SimulationWorkerTask,
   schedule: SeedSchedule,
   stopped: AbortSignal,
 ): Promise<SuiteResult> {
@@ -134,24 +141,24 @@ async function simulate(
   if (!options.json)
     out.line(`Simulating ${rollout}${name} on ${task.postgres || task.program ? 'PostgreSQL' : 'SQLite'}.`);
 
-  const tally = new Tally();
+  const tally = new SeedResultTally();
   const progress = new ProgressBar(err);
   const startMs = performance.now();
   const { count } = schedule;
   const onProgress = (): void => {
     if (count >= 10) progress.show(tally.seeds / count, `${tally.seeds} of ${count} seeds`);
   };
-  const problem = await new WorkerPool({ task, schedule, tally, stopped, onProgress }).run();
+  const problem = await new SimulationWorkerPool({ task, schedule, tally, stopped, onProgress }).run();
   progress.end();
   return { name, summary: tally.summary(), failure: problem, elapsedMs: performance.now() - startMs };
 }
 
-function writeJunit({ options, folder }: Invocation, results: readonly SuiteResult[]): void {
+function writeJunit({ options, folder }: CommandInvocation, results: readonly SuiteResult[]): void {
   if (options.junit === undefined) return;
   const file = resolve(folder, options.junit);
   try {
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, junitOf(results));
+    writeFileSync(file, formatJunitXml(results));
   } catch (error) {
     throw commandError(`The JUnit report cannot be written to ${options.junit}: ${describeError(error)}`);
   }

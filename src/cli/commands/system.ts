@@ -1,7 +1,7 @@
 import { describeError } from '../../foundation/std/index.ts';
 import { type ProcessRow, registeredProcesses } from '../../operations/control/index.ts';
 import type { SystemCommand, Topology } from '../../operations/topology/index.ts';
-import { commandError, exitCodes, type Invocation } from '../invocation.ts';
+import { type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { deploymentFromEnvironment } from './cluster.ts';
 import { commandContext } from './context.ts';
@@ -10,7 +10,7 @@ import { commandContext } from './context.ts';
 export async function runSystemCommand(
   command: SystemCommand,
   topology: Topology,
-  invocation: Invocation,
+  invocation: CommandInvocation,
 ): Promise<number> {
   const deployed = await deployedProcesses(invocation);
   const { context, progress } = await commandContext(topology, invocation, deployed);
@@ -24,7 +24,11 @@ export async function runSystemCommand(
 }
 
 /** Returns the processes of the deployment that the environment names, unless `holdfast up` runs here. */
-async function deployedProcesses({ dataFolder, environment, err }: Invocation): Promise<ProcessRow[]> {
+async function deployedProcesses({
+  dataFolder,
+  environment,
+  err,
+}: CommandInvocation): Promise<ProcessRow[]> {
   const place = await deploymentFromEnvironment(environment);
   if (place === undefined) return [];
 

@@ -7,7 +7,13 @@ import {
 } from '../../application/transactions/index.ts';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { type ProcessRow, requestJson } from '../../operations/control/index.ts';
-import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import {
+  type CommandInvocation,
+  commandError,
+  exitCodes,
+  type RunCommand,
+  UsageError,
+} from '../invocation.ts';
 import { findCluster } from './cluster.ts';
 import { formatIsoTime, isNoSuchPath, serviceDataTable, withoutControlCharacters } from './services.ts';
 
@@ -28,7 +34,7 @@ type Found = TransactionDetails & { readonly service: string };
 type Held = HeldLocks & { readonly service: string };
 
 /** Returns undefined for a command line that is not valid. */
-function requestOf({ args, options }: Invocation): { path: string; body?: unknown } | undefined {
+function requestOf({ args, options }: CommandInvocation): { path: string; body?: unknown } | undefined {
   const { reason, skipHandler = false } = options;
   const [action = '', target = '', detail = ''] = args;
   if (action === 'locks') return target === '' ? { path: locksPath } : undefined;
@@ -101,7 +107,7 @@ async function queryAll(
   return { found, locks, problems };
 }
 
-function list(found: readonly Found[], { out, options }: Invocation): void {
+function list(found: readonly Found[], { out, options }: CommandInvocation): void {
   const rank = ({ state }: Found): number => Number(state === 'stuck');
   const sorted = found
     .toSorted((a, b) => rank(b) - rank(a) || b.createdMs - a.createdMs)
@@ -115,7 +121,7 @@ function list(found: readonly Found[], { out, options }: Invocation): void {
   else out.lines(serviceDataTable(out, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows));
 }
 
-function listLocks(locks: readonly Held[], { out, options }: Invocation): void {
+function listLocks(locks: readonly Held[], { out, options }: CommandInvocation): void {
   const rows = locks.map(({ id, service, keyCount, sinceMs }) => [
     id,
     service,
@@ -127,7 +133,7 @@ function listLocks(locks: readonly Held[], { out, options }: Invocation): void {
   else out.lines(serviceDataTable(out, 'ID,PARTICIPANT,KEYS,SINCE', rows));
 }
 
-function show(found: Found, { out }: Invocation): void {
+function show(found: Found, { out }: CommandInvocation): void {
   const { id, name, kind, service, state, decision, cause, startedBy, traceId, createdMs, nextMs } = found;
   const facts = {
     id,

@@ -43,7 +43,7 @@ export function drillableSystems(
 }
 
 /** Lists the systems and their drills for the console. */
-export function systemList(
+export function listSystemDrills(
   topology: Topology,
   refusal: string | undefined,
   rows: readonly ProcessRow[],

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { loadCharts } from '../../foundation/telemetry/index.ts';
 import type { DrillReport } from '../../operations/control/index.ts';
 import { drillPlotsOf } from './plots.ts';
-import { type CheckOutcome, checkOutcomeOf, statsText } from './verdict.ts';
+import { type CheckOutcome, checkOutcomeOf, drillStatsText } from './verdict.ts';
 
 /**
  * Stores the latest report of a drill and system as HTML and JSON, and resolves to the page's path. If that
  * fails it rejects and leaves no report, since an older one would be mistaken for this.
  */
-export async function writeReport(dataFolder: string, report: DrillReport): Promise<string> {
+export async function writeDrillReport(dataFolder: string, report: DrillReport): Promise<string> {
   const folder = join(dataFolder, 'drills');
   const name = `${report.system}-${report.drill}`;
   const { drawTimeline } = await loadCharts();
@@ -80,7 +80,7 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
     '<body>',
     `<h1>${escaped(title)}: ${ok ? mark('kept', 'passed') : mark('broken', 'failed')}</h1>`,
     `<p>${escaped(summary)}. ${escaped(startedAt)}</p>`,
-    `<p>${escaped(statsText(report))}</p>`,
+    `<p>${escaped(drillStatsText(report))}</p>`,
     `<table>${checkRows.join('\n')}</table>`,
     ...plots,
     '<h2>Timeline</h2>',

@@ -26,7 +26,7 @@ export interface DrillOptions extends Omit<DrillTargetOptions, 'ending' | 'say'>
 }
 
 /** How a drill ended: with a verdict, or without one. */
-export type DrillEnd =
+export type DrillOutcome =
   | { readonly kind: 'judged'; readonly report: DrillReport }
   /** The user who runs the drill interrupted it. `healed`: all instances are ready again. */
   | { readonly kind: 'interrupted'; readonly healed: boolean; readonly leftBehind: LeftBehind }
@@ -40,7 +40,7 @@ type LeftBehind = string | undefined;
  * Runs clients against a system, injects faults, recovers, and checks the guarantees. Throws
  * `failed_precondition` if no drill can start now.
  */
-export async function runDrill(options: DrillOptions): Promise<DrillEnd> {
+export async function runDrill(options: DrillOptions): Promise<DrillOutcome> {
   const { client, drill, system, interrupted } = options;
   const lost = await client.drills.hold({ drill: drill.name, system: system.name });
   const running = new RunningDrill(options, AbortSignal.any([lost, interrupted]));

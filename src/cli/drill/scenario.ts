@@ -20,8 +20,8 @@ import {
   openDatabase,
 } from '../../storage/database/index.ts';
 import {
+  CallOutcomeCounter,
   connectClient,
-  Outcomes,
   recordFetch,
   type Scenario,
   type Simulated,
@@ -47,7 +47,7 @@ export async function startScenario(
   const { workload, invariant, externals, settleMs = simulateLimits.settleMs } = scenario as Scenario;
   if (externals !== undefined) unsupported('externals: they would call the real APIs')();
 
-  const outcomes = new Outcomes(({ operation, startMs, error, isRefusal }) =>
+  const outcomes = new CallOutcomeCounter(({ operation, startMs, error, isRefusal }) =>
     context.record({ client: operation, startMs, error: isRefusal ? undefined : error }),
   );
   const databases = await openDatabases(topology, context, databaseUrls);
@@ -127,7 +127,7 @@ async function violationOf(
 }
 
 /** Records the outcomes of `fetch` calls made by `work`, but not those of the drill's own requests. */
-async function withRecordedFetch(outcomes: Outcomes, work: () => Promise<void>): Promise<void> {
+async function withRecordedFetch(outcomes: CallOutcomeCounter, work: () => Promise<void>): Promise<void> {
   const { fetch } = globalThis;
   const inWork = new AsyncLocalStorage<true>();
   globalThis.fetch = (...args) =>

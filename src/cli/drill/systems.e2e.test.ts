@@ -1,12 +1,12 @@
 import { afterEach, expect, it } from 'vitest';
-import { startMs, systemConfigText, TestFolder } from '../testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder } from '../testing/harness.ts';
 
 /** Proves that a drill can fail. The console's tests have a passing drill, and `npm run soak` runs all. */
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-const testMs = 3 * startMs;
+const testMs = 3 * startTimeoutMs;
 
 it('the partition drill fails for a kvs that loses writes', { timeout: testMs }, async () => {
   folder = new TestFolder(systemConfigText('kvs'));

@@ -5,7 +5,7 @@ import { formatDuration } from '../up/core/describe.ts';
 import { limits } from './limits.ts';
 
 /** `1,204 operations, no errors, longest stall 0.4 s` */
-export function statsText({ operations, errors, longestStallMs }: DrillReport): string {
+export function drillStatsText({ operations, errors, longestStallMs }: DrillReport): string {
   const wrong =
     errors === 0 ? 'no errors' : errors === 1 ? '1 error' : `${errors.toLocaleString('en')} errors`;
   const stall = formatDuration(longestStallMs);
@@ -40,7 +40,7 @@ export function verdictLines(out: TerminalOutput, report: DrillReport): string[]
   const word = report.ok ? out.paint('32', 'passed') : out.paint('31', 'FAILED');
   const width = Math.max(...report.checks.map(({ name }) => name.length));
   return [
-    `  ${word}  ${statsText(report)}`,
+    `  ${word}  ${drillStatsText(report)}`,
     ...report.steps.flatMap(({ type, text }) => (type === 'by-hand' ? `    ${text}` : [])),
     ...report.checks.flatMap((check) => {
       const { outcome, why } = checkOutcomeOf(check);

@@ -2,7 +2,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { folderWith } from '../../foundation/typescript/testing/index.ts';
+import { createFolderWith } from '../../foundation/typescript/testing/index.ts';
 import { resolveTopology } from '../../operations/topology/index.ts';
 import { imageBuild, imageFiles, imageWarnings, isImageFileReplaceable } from './image.ts';
 
@@ -23,7 +23,7 @@ it.each(['node app.js', 'npm start', './bin/server'])('accepts the command %s', 
 });
 
 it.each(['git+file:///clone', 'file:../holdfast.tgz'])('warns that a build cannot reach %s', (holdfast) => {
-  const project = folderWith({ 'package.json': { dependencies: { holdfast } }, Dockerfile: '' });
+  const project = createFolderWith({ 'package.json': { dependencies: { holdfast } }, Dockerfile: '' });
   expect(imageWarnings(project, topologyOf('node app.js'))[0]).toContain('cannot be built');
 });
 
@@ -32,7 +32,7 @@ describe.each([
   ['npm', { 'package.json': { workspaces: ['apps/*', 'packages/*/', '!apps/old'] } }],
 ])('in a workspace of %s', (_, rootFiles) => {
   const workspace = (files = {}) =>
-    folderWith({
+    createFolderWith({
       ...rootFiles,
       'apps/api/package.json': { dependencies: { '@shop/mail': '*', holdfast: 'file:../../holdfast.tgz' } },
       'apps/old/package.json': {},

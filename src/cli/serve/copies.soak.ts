@@ -10,7 +10,7 @@ import { expect, inject, it, onTestFinished } from 'vitest';
 import { freePort } from '../../foundation/ports/index.ts';
 import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { TestFolder } from '../testing/harness.ts';
-import { type Copy, send, startCopy } from './testing/app.ts';
+import { type ServeProcessCopy, sendTestRequest, startCopy } from './testing/app.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const killCount = inject('isFull') ? 20 : 4;
@@ -26,7 +26,7 @@ function shopFolder(): TestFolder {
   return folder;
 }
 
-const peakMibOf = ({ cli }: Copy): number =>
+const peakMibOf = ({ cli }: ServeProcessCopy): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${cli.pid}/status`, 'utf8'))?.[1]) / 1024;
 
 /** Each customer repeats an order, at either copy, until it is accepted. */
@@ -40,7 +40,7 @@ function startCustomers(ports: readonly number[]) {
       const json = { id, email: `${id}@example.com`, cents: 250, item: id };
       for (let attempt = 0; attempt < 200; attempt++) {
         const port = ports[Math.floor(Math.random() * ports.length)];
-        const { status } = await send(`http://127.0.0.1:${port}/orders`, { json }).catch(() => ({
+        const { status } = await sendTestRequest(`http://127.0.0.1:${port}/orders`, { json }).catch(() => ({
           status: 0,
         }));
         if (status === 200) accepted.push(id);

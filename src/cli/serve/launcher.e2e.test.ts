@@ -3,10 +3,12 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../foundation/ports/index.ts';
-import { startMs } from '../testing/harness.ts';
+import { startTimeoutMs } from '../testing/harness.ts';
 import { appFolder } from './testing/app.ts';
 
-it('stops when the launcher that runs it on a newer Node is killed', { timeout: 2 * startMs }, async () => {
+it('stops when the launcher that runs it on a newer Node is killed', {
+  timeout: 2 * startTimeoutMs,
+}, async () => {
   const folder = appFolder();
   onTestFinished(() => folder.close());
   const port = await freePort();
@@ -24,7 +26,7 @@ it('stops when the launcher that runs it on a newer Node is killed', { timeout: 
   );
   const outputEnded = once(launcher.stdout.resume(), 'end');
   const status = () => fetch(`http://127.0.0.1:${port}/ready`).then(({ status }) => status, String);
-  await expect.poll(status, { timeout: startMs }).toBe(200);
+  await expect.poll(status, { timeout: startTimeoutMs }).toBe(200);
 
   launcher.kill('SIGKILL');
   await outputEnded;

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { freePort } from '../../foundation/ports/index.ts';
-import { startMs, type TestFolder } from '../testing/harness.ts';
-import { appFolder, bearer, send, startCopy } from './testing/app.ts';
+import { startTimeoutMs, type TestFolder } from '../testing/harness.ts';
+import { appFolder, sendTestRequest, startCopy, withBearerToken } from './testing/app.ts';
 
 const CLUSTER_KEY = 'the-key-of-this-test';
 
@@ -39,11 +39,11 @@ describe.each(Object.entries(placements))('%s', (_name, start) => {
   let url: string;
   beforeAll(async () => {
     ({ folder, url } = await start());
-  }, 2 * startMs);
+  }, 2 * startTimeoutMs);
   afterAll(() => folder.close());
 
   it('copies the input and the output of a call, whichever side changes them afterwards', async () => {
-    expect((await send(`${url}/mutate`, { method: 'POST' })).body).toEqual({
+    expect((await sendTestRequest(`${url}/mutate`, { method: 'POST' })).body).toEqual({
       sent: { id: 'n', tags: ['first', 'by the caller'] },
       received: { id: 'n', tags: ['first', 'by the callee', 'by the caller'] },
       kept: { id: 'n', tags: ['first', 'by the callee', 'after the response'] },
@@ -51,8 +51,8 @@ describe.each(Object.entries(placements))('%s', (_name, start) => {
   });
 
   it('passes the deadline, the trace and the user on', async () => {
-    const { body: token } = await send(`${url}/accounts/token/ada`);
-    const { body } = await send(`${url}/observe`, bearer(token));
+    const { body: token } = await sendTestRequest(`${url}/accounts/token/ada`);
+    const { body } = await sendTestRequest(`${url}/observe`, withBearerToken(token));
 
     expect(body).toMatchObject({ traceId: body.ownTraceId, user: 'ada' });
     expect(body.leftMs).toBeGreaterThan(0);
@@ -60,39 +60,42 @@ describe.each(Object.entries(placements))('%s', (_name, start) => {
   });
 
   it('gives a caller the same errors', async () => {
-    expect((await send(`${url}/failure/hang`)).body).toMatch(/^deadline_exceeded/);
-    expect((await send(`${url}/failure/invalid`)).body).toMatch(/^invalid_argument/);
-    expect((await send(`${url}/failure/crash`)).body).toMatch(/^internal: (?!.*secret)/);
+    expect((await sendTestRequest(`${url}/failure/hang`)).body).toMatch(/^deadline_exceeded/);
+    expect((await sendTestRequest(`${url}/failure/invalid`)).body).toMatch(/^invalid_argument/);
+    expect((await sendTestRequest(`${url}/failure/crash`)).body).toMatch(/^internal: (?!.*secret)/);
 
-    const refused = await send(`${url}/notes`, { json: { id: 'bad' } });
+    const refused = await sendTestRequest(`${url}/notes`, { json: { id: 'bad' } });
     expect(refused.body.error).toMatchObject({ reason: 'refused', data: { why: 'It is bad.' } });
   });
 
   it('runs a keyed call, its event and its job once', async () => {
     for (const id of ['a', 'b', 'a'])
-      expect((await send(`${url}/notes`, { json: { id } })).status).toBe(204);
-    await expect.poll(async () => (await send(`${url}/seen`)).body).toEqual(['a', 'b']);
+      expect((await sendTestRequest(`${url}/notes`, { json: { id } })).status).toBe(204);
+    await expect.poll(async () => (await sendTestRequest(`${url}/seen`)).body).toEqual(['a', 'b']);
   });
 
   it('demands a token, and refuses it once it is revoked', async () => {
-    const { body: token } = await send(`${url}/accounts/token/bob`);
-    expect((await send(`${url}/store/mine`)).status).toBe(401);
-    expect(await send(`${url}/store/mine`, bearer(token))).toEqual({ status: 200, body: 'bob' });
+    const { body: token } = await sendTestRequest(`${url}/accounts/token/bob`);
+    expect((await sendTestRequest(`${url}/store/mine`)).status).toBe(401);
+    expect(await sendTestRequest(`${url}/store/mine`, withBearerToken(token))).toEqual({
+      status: 200,
+      body: 'bob',
+    });
 
-    expect((await send(`${url}/accounts/revoke/bob`, { method: 'POST' })).body).toBe(1);
-    expect((await send(`${url}/store/mine`, bearer(token))).status).toBe(401);
+    expect((await sendTestRequest(`${url}/accounts/revoke/bob`, { method: 'POST' })).body).toBe(1);
+    expect((await sendTestRequest(`${url}/store/mine`, withBearerToken(token))).status).toBe(401);
   });
 
   it('keeps internal operations and endpoints from outside clients, even from one with the key', async () => {
     const headers = { 'x-holdfast-key': CLUSTER_KEY };
-    expect((await send(`${url}/accounts/internal`, { headers })).status).toBe(401);
-    expect((await send(`${url}/accounts/_holdfast/settings`, { headers })).status).toBe(404);
-    expect((await send(`${url}/store/count`, { headers, method: 'POST' })).status).toBe(404);
+    expect((await sendTestRequest(`${url}/accounts/internal`, { headers })).status).toBe(401);
+    expect((await sendTestRequest(`${url}/accounts/_holdfast/settings`, { headers })).status).toBe(404);
+    expect((await sendTestRequest(`${url}/store/count`, { headers, method: 'POST' })).status).toBe(404);
   });
 
   it('streams a large upload and a large download whole', async () => {
     const bytes = randomBytes(8_000_000);
-    const uploaded = await send(`${url}/file`, { method: 'PUT', body: bytes });
+    const uploaded = await sendTestRequest(`${url}/file`, { method: 'PUT', body: bytes });
     expect(uploaded.body).toBe(createHash('sha256').update(bytes).digest('hex'));
 
     const downloaded = Buffer.from(await (await fetch(`${url}/file`)).arrayBuffer());
@@ -104,7 +107,7 @@ describe.each(Object.entries(placements))('%s', (_name, start) => {
     let text = '';
     while (!text.includes('data: 0')) text += (await reader.read()).value;
 
-    await send(`${url}/bell`, { method: 'POST' });
+    await sendTestRequest(`${url}/bell`, { method: 'POST' });
     while (!text.includes('data: 1')) text += (await reader.read()).value;
     await reader.cancel();
   });

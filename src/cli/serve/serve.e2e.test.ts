@@ -4,21 +4,27 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { freePort } from '../../foundation/ports/index.ts';
-import { startMs, TestFolder } from '../testing/harness.ts';
-import { appFolder, bearer, type Copy, send, startCopy } from './testing/app.ts';
+import { startTimeoutMs, TestFolder } from '../testing/harness.ts';
+import {
+  appFolder,
+  type ServeProcessCopy,
+  sendTestRequest,
+  startCopy,
+  withBearerToken,
+} from './testing/app.ts';
 
 const CLUSTER_KEY = 'the-key-of-this-test';
 
-describe('two copies on one SQLite folder', { timeout: startMs }, () => {
+describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
   const folder = appFolder();
-  let keyed: Copy;
-  let keyless: Copy;
+  let keyed: ServeProcessCopy;
+  let keyless: ServeProcessCopy;
   beforeAll(async () => {
     [keyed, keyless] = await Promise.all([
       startCopy(folder, { CLUSTER_KEY, HOLDFAST_METRICS_TOKEN: 'scraper' }),
       startCopy(folder),
     ]);
-  }, startMs);
+  }, startTimeoutMs);
   afterAll(() => folder.close());
 
   it('keeps the files where up has them', () => {
@@ -27,23 +33,23 @@ describe('two copies on one SQLite folder', { timeout: startMs }, () => {
 
   it('refuses operator and metrics endpoints without a configured key, from loopback too', async () => {
     for (const path of ['/metrics', '/_holdfast/services', '/_holdfast/gateway', '/_holdfast/faults']) {
-      expect((await send(keyless.url + path)).status, path).toBe(401);
+      expect((await sendTestRequest(keyless.url + path)).status, path).toBe(401);
     }
     const tunnel = new WebSocket(`${keyless.url}/_holdfast/services/store?caller=operator`);
     expect((await once(tunnel, 'error'))[0].message).toContain('401');
-    expect((await send(`${keyless.url}/ready`)).status).toBe(200);
+    expect((await sendTestRequest(`${keyless.url}/ready`)).status).toBe(200);
   });
 
   it('refuses to inject a fault, even with the key', async () => {
     const init = { headers: { 'x-holdfast-key': CLUSTER_KEY }, json: { kind: 'pause' } };
-    expect((await send(`${keyed.url}/_holdfast/faults`, init)).body.error.message).toMatch(
+    expect((await sendTestRequest(`${keyed.url}/_holdfast/faults`, init)).body.error.message).toMatch(
       /cannot be injected/,
     );
   });
 
   it('serves the metrics of all services, each declared once', async () => {
-    await send(`${keyed.url}/observe`);
-    const { body } = await send(`${keyed.url}/metrics`, bearer('scraper'));
+    await sendTestRequest(`${keyed.url}/observe`);
+    const { body } = await sendTestRequest(`${keyed.url}/metrics`, withBearerToken('scraper'));
 
     for (const service of ['gateway', 'desk', 'store']) {
       expect(body).toMatch(
@@ -55,16 +61,16 @@ describe('two copies on one SQLite folder', { timeout: startMs }, () => {
   });
 
   it('accepts the tokens of the other copy until either revokes them, also after a restart', async () => {
-    const { body: token } = await send(`${keyed.url}/accounts/token/ada`);
-    expect((await send(`${keyless.url}/store/mine`, bearer(token))).body).toBe('ada');
+    const { body: token } = await sendTestRequest(`${keyed.url}/accounts/token/ada`);
+    expect((await sendTestRequest(`${keyless.url}/store/mine`, withBearerToken(token))).body).toBe('ada');
 
-    await send(`${keyed.url}/accounts/revoke/ada`, { method: 'POST' });
+    await sendTestRequest(`${keyed.url}/accounts/revoke/ada`, { method: 'POST' });
     await expect
-      .poll(async () => (await send(`${keyless.url}/store/mine`, bearer(token))).status)
+      .poll(async () => (await sendTestRequest(`${keyless.url}/store/mine`, withBearerToken(token))).status)
       .toBe(401);
 
     const later = await startCopy(folder);
-    expect((await send(`${later.url}/store/mine`, bearer(token))).status).toBe(401);
+    expect((await sendTestRequest(`${later.url}/store/mine`, withBearerToken(token))).status).toBe(401);
     later.cli.child.kill('SIGTERM');
   });
 
@@ -75,7 +81,7 @@ describe('two copies on one SQLite folder', { timeout: startMs }, () => {
     let text = '';
     while (!text.includes('data: 0')) text += (await reader.read()).value;
 
-    await send(`${keyed.url}/bell`, { method: 'POST' });
+    await sendTestRequest(`${keyed.url}/bell`, { method: 'POST' });
     while (!text.includes('data: 1')) text += (await reader.read()).value;
     await reader.cancel();
   }, 20_000);
@@ -98,15 +104,17 @@ describe('two copies on one SQLite folder', { timeout: startMs }, () => {
       PORT,
       CONSOLE_TOKEN,
     });
-    await cli.sees(/listening/, startMs);
+    await cli.sees(/listening/, startTimeoutMs);
 
     const jobs = async () =>
-      JSON.stringify((await send(`http://localhost:${PORT}/api/jobs?token=${CONSOLE_TOKEN}`)).body);
+      JSON.stringify(
+        (await sendTestRequest(`http://localhost:${PORT}/api/jobs?token=${CONSOLE_TOKEN}`)).body,
+      );
     await expect.poll(jobs).toContain('remind');
   });
 
   it('finishes a request that still has to call another service at SIGTERM, and exits with 0', async () => {
-    const response = send(`${keyless.url}/slow`, { method: 'POST' });
+    const response = sendTestRequest(`${keyless.url}/slow`, { method: 'POST' });
     await keyless.cli.sees(/slow request/);
     keyless.cli.child.kill('SIGTERM');
 
@@ -116,7 +124,7 @@ describe('two copies on one SQLite folder', { timeout: startMs }, () => {
   });
 });
 
-it('names everything that cannot run in one process', { timeout: startMs }, async () => {
+it('names everything that cannot run in one process', { timeout: startTimeoutMs }, async () => {
   const folder = new TestFolder(`export default {
     services: {
       legacy: { command: 'node legacy.js' },

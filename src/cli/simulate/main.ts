@@ -5,20 +5,25 @@ import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { loadScenario, scenarioFromFile, withSimulation } from '../../operations/scenario/index.ts';
 import { loadTopology, type ScenarioSource } from '../../operations/topology/index.ts';
 import {
-  OldReleaseFails,
-  type Replayed,
-  ServerUnusable,
+  OldReleaseFailsError,
+  type ReplayTarget,
+  ServerUnusableError,
   type Simulation,
   SimulationFailure,
 } from '../../verification/simulate/index.ts';
-import { stopMessage, type WorkerInstruction, type WorkerReport, type WorkerTask } from './wire.ts';
+import {
+  type SimulationWorkerReport,
+  type SimulationWorkerTask,
+  stopMessage,
+  type WorkerInstruction,
+} from './wire.ts';
 
 // A signal to the process group reaches the workers too. The command then gives them no further seed,
 // and they remove their databases.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 
 /** Resolves to null if the command is gone. */
-function exchange(report: WorkerReport): Promise<WorkerInstruction> {
+function exchange(report: SimulationWorkerReport): Promise<WorkerInstruction> {
   return new Promise((resolve) => {
     const settle = (message: unknown = null): void => {
       process.off('message', settle).off('disconnect', settle);
@@ -49,7 +54,7 @@ async function obey(simulation: Simulation, warning: string | undefined): Promis
   }
 }
 
-function replay({ seed, finding, exploresByDefault }: Replayed): string {
+function replay({ seed, finding, exploresByDefault }: ReplayTarget): string {
   const flag = finding === undefined ? exploresByDefault && '--no-explore' : `--replay ${finding}`;
   return `Replay it with: ${task.command} --seed ${seed} ${flag || ''}`.trimEnd();
 }
@@ -83,18 +88,22 @@ async function simulate(source: ScenarioSource | undefined, warning?: string): P
  * lacks.
  */
 async function fallBackToOldScenario(error: unknown): Promise<void> {
-  const source = error instanceof OldReleaseFails ? await scenarioIn(task.olderConfig) : undefined;
+  const source = error instanceof OldReleaseFailsError ? await scenarioIn(task.olderConfig) : undefined;
   if (source === undefined) throw error;
   await simulate(source, 'The old release does not pass the new scenario, so its own scenario was played.');
 }
 
-const [task] = (await once(process, 'message')) as [WorkerTask];
+const [task] = (await once(process, 'message')) as [SimulationWorkerTask];
 try {
   const source = task.file === undefined ? await scenarioIn(task.configFile) : scenarioFromFile(task.file);
   await simulate(source).catch(fallBackToOldScenario);
 } catch (error) {
   const isExplained = error instanceof SimulationFailure || error instanceof HoldfastError;
   const text = isExplained ? error.message : ((error as Error).stack ?? describeError(error));
-  await exchange({ type: 'failed', text, isServerFull: error instanceof ServerUnusable && error.isFull });
+  await exchange({
+    type: 'failed',
+    text,
+    isServerFull: error instanceof ServerUnusableError && error.isFull,
+  });
 }
 process.exit(0);

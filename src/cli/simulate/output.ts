@@ -1,19 +1,19 @@
 import {
   describeCoverage,
   describeFailures,
-  failuresOf,
-  listOf,
+  failingFindingsOf,
+  formatCounts,
   type SuiteResult,
 } from '../../verification/simulate/index.ts';
-import type { Invocation } from '../invocation.ts';
+import type { CommandInvocation } from '../invocation.ts';
 import { plainTable } from '../terminal/table.ts';
 
 /** Prints a failure to the standard error, and a pass or the JSON to the standard output. */
-export function showResult(invocation: Invocation, result: SuiteResult): void {
+export function showSuiteResult(invocation: CommandInvocation, result: SuiteResult): void {
   const { options, out, err } = invocation;
   const { summary } = result;
   const { exploration } = summary;
-  const hasFindings = exploration !== undefined && failuresOf(exploration).length > 0;
+  const hasFindings = exploration !== undefined && failingFindingsOf(exploration).length > 0;
   const failure = hasFindings ? describeFailures(exploration) : result.failure;
 
   if (failure !== undefined) err.exact(failure);
@@ -21,7 +21,7 @@ export function showResult(invocation: Invocation, result: SuiteResult): void {
   else if (failure === undefined) showPass(invocation, result);
 }
 
-function showPass({ out }: Invocation, { summary, elapsedMs }: SuiteResult): void {
+function showPass({ out }: CommandInvocation, { summary, elapsedMs }: SuiteResult): void {
   const { seeds, virtualMs, faults, warnings, traceHash, exploration } = summary;
   const explored = exploration?.outcomes ?? {};
   const phases = Object.entries({
@@ -31,7 +31,7 @@ function showPass({ out }: Invocation, { summary, elapsedMs }: SuiteResult): voi
   const operations = Object.keys({ ...explored, ...summary.outcomes }).sort();
   const rows = operations.map((name) => [
     name,
-    ...phases.map(([, outcomes]) => listOf(outcomes[name] ?? {})),
+    ...phases.map(([, outcomes]) => formatCounts(outcomes[name] ?? {})),
   ]);
   if (rows.length > 0) out.lines(plainTable(out, `operation,${phases.map(([heading]) => heading)}`, rows));
 
@@ -41,7 +41,7 @@ function showPass({ out }: Invocation, { summary, elapsedMs }: SuiteResult): voi
     out.line(`Replaced from the old release to the new one: ${instances.join(', ')}.`);
     out.line(`${rollbacks} of ${seeds} rollouts were rolled back.`);
   }
-  if (seeds > 0) out.line(`Faults: ${listOf(faults) || 'none'}.`);
+  if (seeds > 0) out.line(`Faults: ${formatCounts(faults) || 'none'}.`);
   for (const warning of warnings) out.line(`Warning: ${warning}`);
 
   const count = (number: number): string => Math.round(number).toLocaleString('en');

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
-import { type Invocation, UsageError } from '../invocation.ts';
-import type { WorkerTask } from './wire.ts';
+import { type CommandInvocation, UsageError } from '../invocation.ts';
+import type { SimulationWorkerTask } from './wire.ts';
 
 const programFlags = ['program', 'migrate', 'schema', 'openapi', 'requests'] as const;
 
@@ -8,7 +8,11 @@ export const shellQuote = (text: string): string =>
   /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
 /** The task of `--program`, which needs no config. Returns undefined without that flag. */
-export function programTask({ args: [scenario], options, folder }: Invocation): WorkerTask | undefined {
+export function standaloneProgramTask({
+  args: [scenario],
+  options,
+  folder,
+}: CommandInvocation): SimulationWorkerTask | undefined {
   const { program: main, migrate, schema, openapi, requests, postgres } = options;
   const given = programFlags.filter((flag) => options[flag] !== undefined);
   if (given.length === 0) return undefined;

@@ -1,16 +1,16 @@
 import { checkOutRelease } from '../../operations/releases/index.ts';
-import { type Invocation, UsageError } from '../invocation.ts';
+import { type CommandInvocation, UsageError } from '../invocation.ts';
 import { shellQuote } from './program.ts';
-import type { WorkerTask } from './wire.ts';
+import type { SimulationWorkerTask } from './wire.ts';
 
 /**
  * Turns the tasks into rollouts if `--from` is given. The temporary copy of the old release is deleted when
  * the process exits.
  */
 export function withOlderRelease(
-  { options, folder, err }: Invocation,
-  tasks: readonly WorkerTask[],
-): readonly WorkerTask[] {
+  { options, folder, err }: CommandInvocation,
+  tasks: readonly SimulationWorkerTask[],
+): readonly SimulationWorkerTask[] {
   const { from, explore, replay, seeds } = options;
   if (from === undefined) return tasks;
 

@@ -2,7 +2,7 @@ import type { ProgramOptions } from '../../operations/scenario/index.ts';
 import type { Exploration, SeedResult } from '../../verification/simulate/index.ts';
 
 /** What a worker simulates. It is the worker's first message. */
-export interface WorkerTask {
+export interface SimulationWorkerTask {
   readonly folder: string;
   /** A task has either a config or a program. */
   readonly configFile: string | undefined;
@@ -38,7 +38,7 @@ export type WorkerInstruction = ExploreInstruction | number | null;
 /** Sent at any time, it ends an exploration early. */
 export const stopMessage = 'stop';
 
-export type WorkerReport =
+export type SimulationWorkerReport =
   | { readonly type: 'ready'; readonly warning?: string | undefined }
   | { readonly type: 'explored'; readonly exploration: Exploration | undefined }
   | { readonly type: 'passed'; readonly result: SeedResult }

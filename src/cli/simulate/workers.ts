@@ -1,12 +1,16 @@
 import { fork } from 'node:child_process';
-import { failuresOf, simulateLimits, type Tally } from '../../verification/simulate/index.ts';
+import {
+  failingFindingsOf,
+  type SeedResultTally,
+  simulateLimits,
+} from '../../verification/simulate/index.ts';
 import { limits } from '../limits.ts';
 import {
   type ExploreInstruction,
+  type SimulationWorkerReport,
+  type SimulationWorkerTask,
   stopMessage,
   type WorkerInstruction,
-  type WorkerReport,
-  type WorkerTask,
 } from './wire.ts';
 
 export interface SeedSchedule extends Pick<ExploreInstruction, 'explore' | 'replay'> {
@@ -18,16 +22,16 @@ export interface SeedSchedule extends Pick<ExploreInstruction, 'explore' | 'repl
 }
 
 interface PoolOptions {
-  readonly task: WorkerTask;
+  readonly task: SimulationWorkerTask;
   readonly schedule: SeedSchedule;
   /** Receives the exploration and the seeds that pass. */
-  readonly tally: Tally;
+  readonly tally: SeedResultTally;
   readonly stopped: AbortSignal;
   onProgress(): void;
 }
 
 /** Explores in one worker process, and then plays the seeds in all of them. */
-export class WorkerPool {
+export class SimulationWorkerPool {
   readonly #options: PoolOptions;
   readonly #startMs = Date.now();
   /**
@@ -65,7 +69,7 @@ export class WorkerPool {
 
   #hasWork(): boolean {
     const { schedule, tally, stopped } = this.#options;
-    const hasFailed = this.#failure !== undefined || failuresOf(tally.exploration).length > 0;
+    const hasFailed = this.#failure !== undefined || failingFindingsOf(tally.exploration).length > 0;
     const hasTime = this.#nextSeed === schedule.first || Date.now() - this.#startMs < schedule.budgetMs;
     const hasSeeds = this.#nextSeed < schedule.first + schedule.count && hasTime;
     return !hasFailed && !stopped.aborted && (hasSeeds || this.#waiting.length > 0);
@@ -98,7 +102,7 @@ export class WorkerPool {
     let orderCount = 0;
     let hasRoom = true;
 
-    worker.on('message', async (report: WorkerReport) => {
+    worker.on('message', async (report: SimulationWorkerReport) => {
       if (report.type === 'ready' && report.warning !== undefined) tally.notes.add(report.warning);
       if (report.type === 'explored') tally.exploration = report.exploration;
       if (report.type === 'passed') {

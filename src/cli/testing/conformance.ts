@@ -3,7 +3,7 @@ import { type Api, openApi } from '../../application/api/index.ts';
 import { jsonSchemaOf } from '../../application/api/schemas/index.ts';
 import { OpenApiValidator } from '../../application/api/testing/openapi/index.ts';
 import { must, Prng } from '../../foundation/std/index.ts';
-import { pick, valueFor } from '../../verification/simulate/index.ts';
+import { generateValue, pick } from '../../verification/simulate/index.ts';
 
 export const conformanceSeed = Number(process.env.SEED ?? 1);
 
@@ -114,5 +114,5 @@ function inputFor(api: Api, name: string, seen: Map<string, unknown[]>, random: 
     const values = seen.get(field) ?? (/(Id|_id)$/.test(field) ? seen.get('id') : undefined);
     return values && random.chance(0.5) ? pick(random, values) : undefined;
   };
-  return { ...(schema && (valueFor(schema, { random, known }) as Fields)) };
+  return { ...(schema && (generateValue(schema, { random, known }) as Fields)) };
 }

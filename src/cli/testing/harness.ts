@@ -19,7 +19,7 @@ export const fixtureServiceUrl = new URL('./fixture-service.ts', import.meta.url
 /** The timeout of every wait, which only a failure reaches. */
 export const waitMs = 20_000;
 /** The timeout for a whole system to start. */
-export const startMs = 60_000;
+export const startTimeoutMs = 60_000;
 
 /**
  * A config of two systems of fixtures on free ports, with a fixture for a registry and a gateway. `services`
@@ -79,7 +79,7 @@ export const twoServicesConfig = "'echo-a': { main, port: 0, instances: 2 }, 'ec
 
 export class TestFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
-  readonly #started: Cli[] = [];
+  readonly #started: CliProcess[] = [];
 
   constructor(config?: string) {
     if (config !== undefined) this.write('holdfast.config.ts', config);
@@ -95,16 +95,16 @@ export class TestFolder {
     return file;
   }
 
-  start(args: readonly string[], env: Readonly<Record<string, string>> = {}): Cli {
-    const cli = new Cli(args, this.path, env);
+  start(args: readonly string[], env: Readonly<Record<string, string>> = {}): CliProcess {
+    const cli = new CliProcess(args, this.path, env);
     this.#started.push(cli);
     return cli;
   }
 
   /** Starts `up` and waits for its table. */
-  async up(args: readonly string[] = [], env: Readonly<Record<string, string>> = {}): Promise<Cli> {
+  async up(args: readonly string[] = [], env: Readonly<Record<string, string>> = {}): Promise<CliProcess> {
     const cli = this.start(['up', ...args], env);
-    await cli.sees(/are ready after[\s\S]*\nCtrl-C stops everything/, startMs);
+    await cli.sees(/are ready after[\s\S]*\nCtrl-C stops everything/, startTimeoutMs);
     return cli;
   }
 
@@ -139,7 +139,7 @@ export class TestFolder {
   }
 }
 
-export class Cli {
+export class CliProcess {
   readonly child: ChildProcess;
   readonly exit: Promise<{ readonly code: number | null; readonly signal: string | null }>;
   out = '';

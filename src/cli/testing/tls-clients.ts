@@ -6,13 +6,13 @@ import { setTimeout } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { WebSocket } from 'ws';
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
-import { dial, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import { dial, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import type { Clients, DrillContext } from '../../operations/topology/index.ts';
 
 const { PLACES = '', GATEWAY = '', CLUSTER_KEY = '', TEXT = '' } = process.env;
 const places = JSON.parse(PLACES) as { service: string; name: string; host: string; port: number }[];
 const system = (file: string) => import(new URL(`../../../systems/${file}`, import.meta.url).href);
-secureConnectionsTo(({ port }) => places.some((each) => each.port === port && each.service !== 'gateway'));
+useMutualTlsFor(({ port }) => places.some((each) => each.port === port && each.service !== 'gateway'));
 
 const errors: string[] = [];
 let operations = 0;

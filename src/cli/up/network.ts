@@ -4,8 +4,8 @@ import {
   CertificateFiles,
   clusterTls,
   operatorIdentity,
-  secureConnectionsTo,
   tlsVariables,
+  useMutualTlsFor,
 } from '../../foundation/tls/index.ts';
 import type { NetworkConfig, ProcessSpec } from '../../operations/topology/index.ts';
 import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
@@ -82,5 +82,5 @@ export function useClusterCertificate(
   if (!tlsVariables.every((name) => variables?.[name])) return;
   Object.assign(process.env, variables);
   const ports = new Set(processes.filter(({ role }) => role !== 'engine').map(({ port }) => port));
-  secureConnectionsTo(({ host, port }) => ports.has(port) && [loopback, 'localhost'].includes(host));
+  useMutualTlsFor(({ host, port }) => ports.has(port) && [loopback, 'localhost'].includes(host));
 }

@@ -1,11 +1,12 @@
 import type { Breakage } from '../../foundation/host/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
-import type { Invocation } from '../invocation.ts';
+import type { CommandInvocation } from '../invocation.ts';
 
 /** Where everything listens unless the config names a `host`, and where `up` reaches its processes. */
 export const loopback = '127.0.0.1';
 
-export interface UpOptions extends Pick<Invocation, 'config' | 'dataFolder' | 'environment' | 'out'> {
+export interface UpOptions
+  extends Pick<CommandInvocation, 'config' | 'dataFolder' | 'environment' | 'out'> {
   readonly topology: Topology;
   /** Whether fresh systems get demo data. */
   readonly demo: boolean;

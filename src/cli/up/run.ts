@@ -3,21 +3,27 @@ import { dirname } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
   consoleTokenOf,
-  type DownResponse,
   type ProcessAction,
   type ProcessEvent,
   type ProcessList,
   processUrlOf,
   requestJson,
+  type ShutdownResponse,
 } from '../../operations/control/index.ts';
 import { enginesFolder } from '../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { type LaunchSettings, telemetryVariables } from '../../operations/topology/index.ts';
-import { systemList } from '../drill/plan.ts';
+import { listSystemDrills } from '../drill/plan.ts';
 import { commandError, exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
-import { formatDuration, readyText, reportText, slowStartText, stoppedText } from './core/describe.ts';
+import {
+  formatDuration,
+  readyText,
+  slowStartText,
+  stoppedText,
+  supervisorReportText,
+} from './core/describe.ts';
 import { suggestedCommands } from './core/proposals.ts';
 import { isRoutineStartupLine } from './core/start-noise.ts';
 import type { SupervisorReport } from './core/supervisor.ts';
@@ -49,7 +55,7 @@ export class TopologyRun {
   readonly #fleet: ProcessFleet;
   readonly #drills: DrillCoordinator;
   readonly #ejector: InstanceEjector;
-  readonly #stopped = Promise.withResolvers<DownResponse>();
+  readonly #stopped = Promise.withResolvers<ShutdownResponse>();
   #draining = false;
   #killed = false;
   #failed = false;
@@ -158,7 +164,7 @@ export class TopologyRun {
       this.#remember('died', `${spec.instance} crashed and was restarted`);
     if (report.kind === 'ready' && !this.#shown && report.restarts === 0) return;
     const level = isCrash || report.kind === 'drain-timeout' ? 'warn' : 'info';
-    this.#log.own(reportText(spec.instance, report, reason), spec, level);
+    this.#log.own(supervisorReportText(spec.instance, report, reason), spec, level);
     if (this.#areSuggestionsDue && this.#fleet.rows().every(({ state }) => state === 'ready'))
       this.#showSuggestions();
   }
@@ -202,7 +208,7 @@ export class TopologyRun {
         return this.#stopped.promise;
       },
       drills: this.#drills,
-      systems: () => systemList(this.#options.topology, this.#drills.refusal, this.#fleet.rows()),
+      systems: () => listSystemDrills(this.#options.topology, this.#drills.refusal, this.#fleet.rows()),
       startDrill: async (request) => {
         this.#drills.check();
         return startDrill(request, this.#options);

@@ -16,8 +16,8 @@ import {
   unwritableFolderError,
 } from './driver/data-folder.ts';
 import { assignPorts } from './driver/ports.ts';
-import { processInfoOf } from './driver/processes.ts';
-import { claimFolder, type RunRecord, releaseFolder } from './driver/run-file.ts';
+import { readOsProcessDetails } from './driver/processes.ts';
+import { claimDataFolder, type RunRecord, releaseDataFolder } from './driver/run-file.ts';
 import { listenHostOf, networkVariables, useClusterCertificate } from './network.ts';
 import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
 import { TopologyRun } from './run.ts';
@@ -41,13 +41,13 @@ export async function runTopology(options: UpOptions): Promise<number> {
   const record: RunRecord = {
     id: randomUUID(),
     pid: process.pid,
-    startTicks: processInfoOf(process.pid)?.startTicks,
+    startTicks: readOsProcessDetails(process.pid)?.startTicks,
     startedAt: new Date().toISOString(),
     config: options.configFile,
     ...(variables.HOLDFAST_TLS_CA && { tls: variables }),
   };
 
-  const claim = await claimFolder(dataFolder, record, async () => {
+  const claim = await claimDataFolder(dataFolder, record, async () => {
     const found = await findRunningSupervisor(dataFolder);
     return found.kind === 'running' || found.kind === 'silent' || found.kind === 'locked';
   }).catch((error: unknown) => {
@@ -79,7 +79,7 @@ export async function runTopology(options: UpOptions): Promise<number> {
     const development = await prepareDevelopment(options, specs);
     return await new TopologyRun(secured, controlKey, record, development).run();
   } finally {
-    releaseFolder(dataFolder, record.id);
+    releaseDataFolder(dataFolder, record.id);
   }
 }
 

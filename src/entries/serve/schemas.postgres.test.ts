@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
 import { startServices } from '../../application/api/testing/index.ts';
 import { defineJob } from '../../application/jobs/index.ts';
-import { folderWith } from '../../foundation/typescript/testing/index.ts';
+import { createFolderWith } from '../../foundation/typescript/testing/index.ts';
 import { migrationsIn, sql } from '../../storage/database/index.ts';
 import { askPostgres, newPostgres, startPgBouncer } from '../../storage/database/testing/postgres/index.ts';
 import { serve } from './index.ts';
@@ -174,7 +174,7 @@ it('builds an index concurrently in a schema, and names the remedy behind a pool
 describe('migrations that were written for the default schema', () => {
   it("find a table in the service's schema when drizzle-kit calls it public", async () => {
     const url = await newDatabase();
-    const folder = folderWith({
+    const folder = createFolderWith({
       '0000_first.sql': `CREATE TYPE "public"."role" AS ENUM('a');--> statement-breakpoint
         CREATE TABLE "users" ("id" serial PRIMARY KEY, "role" "role");--> statement-breakpoint
         CREATE TABLE "posts" ("author" integer);--> statement-breakpoint
@@ -190,7 +190,7 @@ describe('migrations that were written for the default schema', () => {
   });
 
   it("leave none of pg_dump's settings on the connections", async () => {
-    const folder = folderWith({
+    const folder = createFolderWith({
       '1_dump.sql': `\\restrict aB3
 SET statement_timeout = 0;
 SET row_security = off;

@@ -55,7 +55,10 @@ export function adoptKeyFile(path: string, inherited?: string): string {
 }
 
 /** Makes the process also accept `secondary` in place of `key`, and returns `key`. */
-export function adoptKeys(key: string | undefined, secondary: string | undefined): string | undefined {
+export function adoptClusterKeys(
+  key: string | undefined,
+  secondary: string | undefined,
+): string | undefined {
   if (key !== undefined && secondary !== undefined) use([key, secondary]);
   return key;
 }
@@ -97,7 +100,7 @@ function reload(path: string): void {
 }
 
 /** Returns the key that has replaced `key`, or `key` itself. */
-export const currentKey = (key: string): string => acceptedKeys(key)?.[0] ?? key;
+export const currentClusterKey = (key: string): string => acceptedKeys(key)?.[0] ?? key;
 
 /**
  * Returns the headers of a request to an internal endpoint. The object follows a rotation of the key, so it
@@ -107,7 +110,7 @@ export function keyHeaders(key: string | undefined): Readonly<Record<string, str
   if (key === undefined) return {};
   return {
     get [keyHeader]() {
-      return currentKey(key);
+      return currentClusterKey(key);
     },
   };
 }

@@ -1,7 +1,13 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { isObject, type ObjectFields } from './json.ts';
 import { limits } from './limits.ts';
-import { type FieldPath, fieldProblemsOf, issuePathOf, type Schema, type Validated } from './schema.ts';
+import {
+  type FieldPath,
+  fieldProblemsOf,
+  issuePathOf,
+  type Schema,
+  type ValidationResult,
+} from './schema.ts';
 
 /** What zod and valibot add to an issue: the expected type, and the issues of each branch of a union. */
 interface Issue extends StandardSchemaV1.Issue {
@@ -14,7 +20,10 @@ interface Issue extends StandardSchemaV1.Issue {
  * Validates a value that has arrived as JSON. Where the schema rejects an RFC 3339 timestamp because it
  * expects a `Date`, it gets the `Date`. A value that is valid as it stands is never reinterpreted.
  */
-export async function validateJson<T>(schema: Schema<unknown, T>, json: unknown): Promise<Validated<T>> {
+export async function validateJson<T>(
+  schema: Schema<unknown, T>,
+  json: unknown,
+): Promise<ValidationResult<T>> {
   const first = schema['~standard'].validate(json);
   // The fast path avoids `await`, which would cost more than the validation. Most schemas are synchronous,
   // and most values are valid.

@@ -35,5 +35,5 @@ export {
   isSchema,
   type OutputOf,
   type Schema,
-  type Validated,
+  type ValidationResult,
 } from './schema.ts';

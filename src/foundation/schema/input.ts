@@ -3,7 +3,7 @@ import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { limits } from './limits.ts';
 import { toJsonQuickly } from './plain-json.ts';
-import { type FieldPath, type FieldProblem, problemAt, type Schema } from './schema.ts';
+import { type FieldPath, type FieldProblem, fieldProblemAt, type Schema } from './schema.ts';
 
 export type EncodedInput<T> =
   | { readonly value: T; readonly json: unknown; readonly problems?: undefined }
@@ -21,10 +21,12 @@ export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown)
 
   const problemsWith = async (json: unknown): Promise<readonly FieldProblem[] | undefined> => {
     // The round trip may throw, because a transform can fail on its own output.
-    const back = await validateJson(schema, json).catch(() => ({ problems: [problemAt([], changed)] }));
+    const back = await validateJson(schema, json).catch(() => ({
+      problems: [fieldProblemAt([], changed)],
+    }));
     if (back.problems !== undefined) return back.problems;
     const path = firstDifferingField(value ?? null, back.value ?? null, false);
-    return path && [problemAt(path, changed)];
+    return path && [fieldProblemAt(path, changed)];
   };
 
   const output = toJsonQuickly(value);
@@ -40,7 +42,7 @@ export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown)
     const unused = new Map(extraFields(json, output.json, []).map((path) => [JSON.stringify(path), path]));
     if (unused.size > limits.fieldTrialsMax) {
       return {
-        problems: [problemAt([], `has over ${limits.fieldTrialsMax} fields that the schema drops`)],
+        problems: [fieldProblemAt([], `has over ${limits.fieldTrialsMax} fields that the schema drops`)],
       };
     }
     for (const path of unused.values()) {

@@ -1,5 +1,5 @@
 import { limits } from './limits.ts';
-import { type FieldProblem, problemAt } from './schema.ts';
+import { type FieldProblem, fieldProblemAt } from './schema.ts';
 
 type Method = (...args: never[]) => unknown;
 
@@ -46,7 +46,7 @@ export function toJson(value: unknown, dropsMethods = false): JsonConversion {
 
   const report = (what: string): undefined => {
     if (problems.length < limits.problemsMax)
-      problems.push(problemAt(path, `JSON cannot represent ${what}`));
+      problems.push(fieldProblemAt(path, `JSON cannot represent ${what}`));
   };
 
   const child = (parent: object, key: string | number): unknown => {

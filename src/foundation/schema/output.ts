@@ -2,7 +2,7 @@ import { restoreDates, validateJson } from './dates.ts';
 import { firstDifferingField } from './difference.ts';
 import { type Json, toJson } from './json.ts';
 import { toJsonQuickly } from './plain-json.ts';
-import { type OutputOf, problemAt, type Schema, type Validated } from './schema.ts';
+import { fieldProblemAt, type OutputOf, type Schema, type ValidationResult } from './schema.ts';
 
 export type WithDates<S extends Schema> = Pick<S, '~standard'> & {
   readonly keepsDates: true;
@@ -35,7 +35,7 @@ const keepsDates = (schema: Schema | undefined): schema is WithDates<Schema> =>
 export async function encodeOutput(
   schema: Schema | undefined,
   given: unknown,
-): Promise<Validated<unknown>> {
+): Promise<ValidationResult<unknown>> {
   const checked = schema === undefined ? { value: given } : await validateJson(schema, given);
   if (checked.problems !== undefined) return checked;
   const { json, problems } = toJsonQuickly(checked.value);
@@ -50,7 +50,9 @@ export async function encodeOutput(
     keepsDates(schema) && firstDifferingField(checked.value, await restoreDates(schema, json), true);
   if (!path) return { value: json };
   return {
-    problems: [problemAt(path, 'would not arrive as it was sent: declare dates, and only dates, as such')],
+    problems: [
+      fieldProblemAt(path, 'would not arrive as it was sent: declare dates, and only dates, as such'),
+    ],
   };
 }
 

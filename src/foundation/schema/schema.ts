@@ -21,7 +21,7 @@ export interface FieldProblem {
   readonly message: string;
 }
 
-export type Validated<T> =
+export type ValidationResult<T> =
   | { readonly value: T; readonly problems?: undefined }
   | { readonly problems: readonly FieldProblem[] };
 
@@ -36,9 +36,9 @@ export const issuePathOf = ({ path = [] }: StandardSchemaV1.Issue): FieldPath =>
 
 /** The problems are bounded in number and length, because they may be sent to a client. */
 export const fieldProblemsOf = (issues: readonly StandardSchemaV1.Issue[]): FieldProblem[] =>
-  issues.slice(0, limits.problemsMax).map((issue) => problemAt(issuePathOf(issue), issue.message));
+  issues.slice(0, limits.problemsMax).map((issue) => fieldProblemAt(issuePathOf(issue), issue.message));
 
-export const problemAt = (path: FieldPath, message: string): FieldProblem => ({
+export const fieldProblemAt = (path: FieldPath, message: string): FieldProblem => ({
   field: path.map(String).join('.').slice(0, limits.textLengthMax),
   message: message.slice(0, limits.textLengthMax),
 });

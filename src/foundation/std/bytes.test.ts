@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
-import { forSeeds, randomId, randomNumber, randomText } from './testing/index.ts';
+import { forEachSeed, randomId, randomNumber, randomText } from './testing/index.ts';
 
 function written(write: (writer: ByteWriter) => void): Buffer {
   const writer = new ByteWriter(1);
@@ -48,7 +48,7 @@ describe('ByteWriter', () => {
 
 describe('ByteReader', () => {
   it('reads back random values that a ByteWriter wrote', () => {
-    forSeeds(200, (prng) => {
+    forEachSeed(200, (prng) => {
       const number = randomNumber(prng);
       const text = randomText(prng);
       const id = randomId(prng);

@@ -4,7 +4,7 @@ import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } fr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { openDestination } from './destination.ts';
+import { openLogDestination } from './destination.ts';
 import { limits } from './limits.ts';
 
 const logModule = new URL('./log.ts', import.meta.url).href;
@@ -133,7 +133,7 @@ describe('a file', () => {
   it('a log file receives the lines in order', async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-log-'));
     const file = path.join(folder, 'log');
-    const destination = openDestination(openSync(file, 'w'));
+    const destination = openLogDestination(openSync(file, 'w'));
     for (let n = 0; n < 1000; n++) destination.write(`${n} ${'é'.repeat(n % 50)}\n`);
     await destination.flush();
     const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
@@ -153,7 +153,7 @@ describe('a file', () => {
         closeSync(fd);
         expect(openSync(name, 'a')).toBe(fd);
       };
-      const destination = openDestination(fd);
+      const destination = openLogDestination(fd);
       let reports = 0;
       destination.onDropped = (count) => {
         reports += 1;

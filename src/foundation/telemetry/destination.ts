@@ -33,12 +33,12 @@ function flushAll(): void {
 }
 
 /** Standard output. Its lines are flushed when the process exits, also when it crashes. */
-export function standardOutput(): LogDestination {
+export function standardOutputDestination(): LogDestination {
   makeNonBlocking();
-  return openDestination(1);
+  return openLogDestination(1);
 }
 
-export function openDestination(fd: number): FileDestination {
+export function openLogDestination(fd: number): FileDestination {
   if (!process.listeners('exit').includes(flushAll)) process.on('exit', flushAll);
   return new FileDestination(fd);
 }

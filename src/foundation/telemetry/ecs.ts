@@ -17,7 +17,7 @@ export interface LoggedService {
  * `{"@timestamp":"2026-02-03T19:19:40.123Z","log.level":"info","message":"calling endpoint=/echo",...}`.
  * Fields of a line are its `labels`.
  */
-export function ecsLines(
+export function ecsLineFormat(
   options: LineFormatOptions,
   about: LoggedService | undefined,
   bound: Attributes = {},
@@ -48,5 +48,5 @@ export function ecsLines(
     destination.write(`${JSON.stringify(line)}\n`);
     return text;
   };
-  return { write, child: (fields) => ecsLines(options, about, flattenLogFields(fields, bound)) };
+  return { write, child: (fields) => ecsLineFormat(options, about, flattenLogFields(fields, bound)) };
 }

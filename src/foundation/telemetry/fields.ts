@@ -31,7 +31,7 @@ const secretInQuery = /([?&](?:ticket|token|access_token|password|key|secret)=)[
 /** Caches whether a name is secret. A program has few names, and every line checks them. */
 const verdicts = new Map<string, boolean>();
 
-export function isSecret(name: string): boolean {
+export function isSecretFieldName(name: string): boolean {
   const known = verdicts.get(name);
   if (known !== undefined) return known;
   const verdict = secretNames.has(name.toLowerCase().replace(/[-_]/g, ''));
@@ -70,7 +70,7 @@ export function exceptionOf(thrown: unknown): Record<string, string> {
 }
 
 function shown(name: string, value: unknown): unknown {
-  if (isSecret(name)) return value === undefined ? undefined : redactedText;
+  if (isSecretFieldName(name)) return value === undefined ? undefined : redactedText;
   if (typeof value === 'string') return shownText(name, value);
   if (typeof value !== 'object' || value === null) return value;
   return shownObject(name, value, { depth: 0, entriesLeft: limits.logEntriesMax });
@@ -114,6 +114,6 @@ function shownObject(name: string, value: object, budget: Budget): unknown {
 
 function shownEntry(name: string, entry: unknown, budget: Budget): unknown {
   if (typeof entry === 'bigint') return String(entry);
-  if (typeof entry !== 'object' || entry === null || isSecret(name)) return shown(name, entry);
+  if (typeof entry !== 'object' || entry === null || isSecretFieldName(name)) return shown(name, entry);
   return shownObject(name, entry, budget);
 }

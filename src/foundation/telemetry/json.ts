@@ -12,7 +12,7 @@ const reserved = ['time', 'level', 'event', 'trace_id'];
  * A field whose name the line already has, such as the `service` that B calls, is written as
  * `<phrase>_<name>`, so that no key occurs twice.
  */
-export function jsonLines(options: LineFormatOptions): LineFormat {
+export function jsonLineFormat(options: LineFormatOptions): LineFormat {
   // Loaded only by services that log JSON: it takes 8 MB.
   const { pino } = createRequire(import.meta.url)('pino') as typeof import('pino');
   const to = pino(

@@ -2,11 +2,11 @@ import {
   callbackDestination,
   FileDestination,
   type LogDestination,
-  standardOutput,
+  standardOutputDestination,
 } from './destination.ts';
-import { ecsLines, type LoggedService } from './ecs.ts';
+import { ecsLineFormat, type LoggedService } from './ecs.ts';
 import { type LogFields, type LogLevel, sanitizeLogFields, withStack } from './fields.ts';
-import { jsonLines } from './json.ts';
+import { jsonLineFormat } from './json.ts';
 import type { Attributes } from './metrics/metric.ts';
 import {
   flattenLogFields,
@@ -67,7 +67,8 @@ export interface LoggerOptions {
 
 export function createLogger(options: LoggerOptions): Logger {
   const { wallMs = Date.now, trace = nothing } = options;
-  const destination = options.write === undefined ? standardOutput() : callbackDestination(options.write);
+  const destination =
+    options.write === undefined ? standardOutputDestination() : callbackDestination(options.write);
   const lines = linesOf(options, { destination, wallMs, trace });
   const copies: Copies = { take: undefined, wallMs, trace };
   const root = new LevelLogger(lines, weights[options.level], destination, copies, {});
@@ -80,8 +81,8 @@ export function createLogger(options: LoggerOptions): Logger {
 }
 
 function linesOf({ format, about }: LoggerOptions, to: LineFormatOptions): LineFormat {
-  if (format === 'json') return jsonLines(to);
-  if (format === 'ecs') return ecsLines(to, about);
+  if (format === 'json') return jsonLineFormat(to);
+  if (format === 'ecs') return ecsLineFormat(to, about);
   return textLines(to);
 }
 

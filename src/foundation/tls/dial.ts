@@ -78,7 +78,7 @@ export function connectedEvent(socket: Socket): 'connect' | 'secureConnect' {
 }
 
 /** Closes with a TCP reset where Node can send one, which it cannot on a TLS socket. */
-export function abort(socket: Socket): void {
+export function resetSocket(socket: Socket): void {
   if (isEncrypted(socket)) socket.destroy();
   else socket.resetAndDestroy();
 }

@@ -3,7 +3,7 @@ export { TlsAcceptor } from './acceptor.ts';
 export { clusterHttpAgent, connectionIdleMs } from './agent.ts';
 export { clusterServerName, clusterTls, tlsVariables } from './cluster.ts';
 export { describeCertificate } from './describe.ts';
-export { abort, connectedEvent, type DialTarget, dial, isEncrypted, isHttpsClient } from './dial.ts';
+export { connectedEvent, type DialTarget, dial, isEncrypted, isHttpsClient, resetSocket } from './dial.ts';
 export { CertificateFiles, type TlsCredentials } from './files.ts';
 export { clusterConnector, fetchInCluster } from './http.ts';
 export {
@@ -13,4 +13,4 @@ export {
   serviceNameInCertificate,
   withPeerIdentity,
 } from './identity.ts';
-export { secureConnectionsTo } from './redirect.ts';
+export { useMutualTlsFor } from './redirect.ts';

@@ -9,7 +9,7 @@ let isMember: ((peer: DialTarget) => boolean) | undefined;
  * by replacing `net.connect`. Only for the CLI and the console, which run a system's commands, loads and
  * drills: those are written with plain clients of any library. A later call replaces the selection.
  */
-export function secureConnectionsTo(select: (peer: DialTarget) => boolean): void {
+export function useMutualTlsFor(select: (peer: DialTarget) => boolean): void {
   const isInstalled = isMember !== undefined;
   isMember = select;
   if (isInstalled) return;

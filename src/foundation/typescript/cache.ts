@@ -15,12 +15,12 @@ const packageFolder = fileURLToPath(new URL('../../..', import.meta.url));
 let toolVersions: string | undefined;
 
 /** Changes with the source, and with the tools that compile it. */
-export function fingerprintOf(source: string): string {
+export function sourceFingerprintOf(source: string): string {
   toolVersions ??= hash('sha1', readFileSync(join(packageFolder, 'package.json')));
   return hash('sha1', [formatVersion, process.version, toolVersions, source].join('\0'));
 }
 
-export function readCached<Entry>(file: string): Entry | undefined {
+export function readCompileCache<Entry>(file: string): Entry | undefined {
   try {
     return JSON.parse(readFileSync(entryOf(file), 'utf8'));
   } catch {
@@ -28,7 +28,7 @@ export function readCached<Entry>(file: string): Entry | undefined {
   }
 }
 
-export function writeCached(file: string, value: object): void {
+export function writeCompileCache(file: string, value: object): void {
   const entry = entryOf(file);
   const partial = `${entry}.${process.pid}-${threadId}`;
   try {

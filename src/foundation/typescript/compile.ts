@@ -1,7 +1,7 @@
 import { stripTypeScriptTypes } from 'node:module';
-import { fingerprintOf, readCached, writeCached } from './cache.ts';
+import { readCompileCache, sourceFingerprintOf, writeCompileCache } from './cache.ts';
 import { resolvesWithoutLoader } from './for-node.ts';
-import { type ModuleShape, moduleShapeOf } from './shape.ts';
+import { type ModuleImportsAndExports, moduleShapeOf } from './shape.ts';
 import { transformOptionsOf, transformTypeScript } from './transform.ts';
 import { assignsClassFields } from './tsconfig.ts';
 
@@ -9,12 +9,12 @@ import { assignsClassFields } from './tsconfig.ts';
 export interface CompiledSource {
   readonly fingerprint: string;
   readonly code: string;
-  readonly shape: ModuleShape;
+  readonly shape: ModuleImportsAndExports;
   /**
    * The module's imports and exports after plain type stripping. Absent if it has syntax that Node cannot
    * run.
    */
-  readonly strippedShape?: ModuleShape | undefined;
+  readonly strippedShape?: ModuleImportsAndExports | undefined;
   /** The transformer's options as JSON. Absent if removing the types was enough, which moves no code. */
   readonly options?: string;
 }
@@ -37,12 +37,12 @@ export const runsWithoutLoader = (file: string, { strippedShape }: CompiledSourc
  */
 export function compileSource(file: string, text: string): CompiledSource {
   const source = text.replace(/^\uFEFF/, '');
-  const fingerprint = fingerprintOf(source);
-  const known = compiledFiles.get(file) ?? readCached<CompiledSource>(file);
+  const fingerprint = sourceFingerprintOf(source);
+  const known = compiledFiles.get(file) ?? readCompileCache<CompiledSource>(file);
   const isFresh = known?.fingerprint === fingerprint && known.options === optionsWanted(file, known);
 
   const compiled = isFresh ? known : { fingerprint, ...compile(file, source) };
-  if (!isFresh) writeCached(file, compiled);
+  if (!isFresh) writeCompileCache(file, compiled);
   compiledFiles.set(file, compiled);
   return compiled;
 }

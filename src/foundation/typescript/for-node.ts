@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { resolveThroughHooks } from './hook-chain.ts';
-import type { ModuleShape } from './shape.ts';
+import type { ModuleImportsAndExports } from './shape.ts';
 
 // Node and `tsc` treat unused imports, class fields and `paths` differently. A program that Node can run by
 // itself must behave the same with the loader, so a file gets `tsc`'s semantics only if it was evidently
@@ -11,7 +11,7 @@ import type { ModuleShape } from './shape.ts';
 const notRunByNode = /\.d\.[cm]?ts$|[\\/]node_modules[\\/].*\.[cm]?tsx?$/;
 
 const searchedFiles = new Set<string>();
-const verdicts = new WeakMap<ModuleShape, boolean>();
+const verdicts = new WeakMap<ModuleImportsAndExports, boolean>();
 
 let isAsking = false;
 
@@ -24,7 +24,7 @@ export function markNeedsLoader(file: string): void {
 }
 
 /** Whether Node finds the file, and all that it imports, by itself. The caller checks its syntax. */
-export function resolvesWithoutLoader(file: string, shape: ModuleShape): boolean {
+export function resolvesWithoutLoader(file: string, shape: ModuleImportsAndExports): boolean {
   const specifiers = [...shape.requests.map(({ specifier }) => specifier), ...shape.exportsAllOf];
   const verdict =
     verdicts.get(shape) ?? (!searchedFiles.has(file) && specifiers.every((each) => nodeFinds(each, file)));

@@ -11,7 +11,7 @@ import {
   isCommonJsFacade,
   jsonModule,
 } from './interop.ts';
-import { findAliased, findFile, findSource, isSource } from './resolve.ts';
+import { findFile, findSource, isSourceFile, resolvePathAlias } from './resolve.ts';
 import { withoutTypeImports } from './type-imports.ts';
 
 /** Two copies of Holdfast in a process must not both add hooks. */
@@ -61,7 +61,7 @@ function resolveFrom(parent: string, specifier: string, askNode: () => Resolved)
     return { url: pathToFileURL(file).href, shortCircuit: true };
   };
 
-  const aliased = isSource(parent) ? findAliased(specifier, parent) : undefined;
+  const aliased = isSourceFile(parent) ? resolvePathAlias(specifier, parent) : undefined;
   const compiled = previouslyCompiledSource(parent);
   const prefersNode = (): boolean => compiled !== undefined && runsWithoutLoader(parent, compiled);
   if (aliased !== undefined && !prefersNode()) return resolvedTo(aliased);
@@ -72,7 +72,7 @@ function resolveFrom(parent: string, specifier: string, askNode: () => Resolved)
     // If the error has a `url`, that is the missing file which a package's `exports` or `imports` resolved
     // to.
     const { code = '', url } = error as { code?: string; url?: string };
-    const isInstalledScript = !isSource(parent) && /[\\/]node_modules[\\/]/.test(parent);
+    const isInstalledScript = !isSourceFile(parent) && /[\\/]node_modules[\\/]/.test(parent);
     if (isInstalledScript || !notFoundCodes.includes(code)) throw error;
 
     const found = url === undefined ? findSource(specifier, parent) : findFile(fileURLToPath(url));
@@ -102,7 +102,7 @@ const loadModule: LoadHookSync = (url, context, next) => {
   if (file.endsWith('.json') && isImport(context) && context.importAttributes?.type === undefined) {
     return { format: 'module', source: jsonModule(readFileSync(file, 'utf8'), file), shortCircuit: true };
   }
-  if (!isSource(file)) return next(url, context);
+  if (!isSourceFile(file)) return next(url, context);
 
   // Passing a format saves Node from parsing the file to detect one.
   const format = context.format?.endsWith('-typescript') ? context.format : 'module-typescript';

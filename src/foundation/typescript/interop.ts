@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { ImportBinding, ModuleRequest, ModuleShape } from './shape.ts';
+import type { ImportBinding, ModuleImportsAndExports, ModuleRequest } from './shape.ts';
 
 // This file emulates the kinds of import that bundlers and CommonJS allow, and Node's ES modules do not.
 
@@ -15,7 +15,10 @@ const commonJsValues: Readonly<Record<string, string>> = {
  * Returns declarations of the CommonJS globals, such as `require`, that the file uses. They add no line
  * break.
  */
-export function commonJsPrelude({ commonJsNames }: ModuleShape, isInModulePackage: boolean): string {
+export function commonJsPrelude(
+  { commonJsNames }: ModuleImportsAndExports,
+  isInModulePackage: boolean,
+): string {
   if (isInModulePackage) return '';
   return commonJsNames.map((name) => `var ${name} = ${commonJsValues[name]};`).join('');
 }

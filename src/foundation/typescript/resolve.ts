@@ -19,18 +19,18 @@ const sourceExtensions: Readonly<Record<string, readonly string[]>> = {
 const isPath = (specifier: string): boolean => /^\.\.?(\/|$)/.test(specifier) || isAbsolute(specifier);
 
 /** Whether a file has to be compiled before it runs. */
-export const isSource = (file: string): boolean => /\.([cm]?ts|[jt]sx)$/.test(file);
+export const isSourceFile = (file: string): boolean => /\.([cm]?ts|[jt]sx)$/.test(file);
 
 /** Returns the file that a relative path or one of the tsconfig's `paths` means. */
 export function findSource(specifier: string, parentFile: string): string | undefined {
-  if (!isPath(specifier)) return findAliased(specifier, parentFile);
+  if (!isPath(specifier)) return resolvePathAlias(specifier, parentFile);
 
   const path = resolve(dirname(parentFile), specifier);
   const namesFolder = /(^|\/)\.{0,2}$/.test(specifier);
   return findFile(namesFolder ? join(path, 'index') : path);
 }
 
-export function findAliased(specifier: string, parentFile: string): string | undefined {
+export function resolvePathAlias(specifier: string, parentFile: string): string | undefined {
   if (isPath(specifier) || isBuiltin(specifier) || URL.canParse(specifier)) return undefined;
 
   return aliasTargets(specifier, parentFile)

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import type * as Acorn from 'acorn';
 
 /** What a module imports and exports, with their positions in its JavaScript. */
-export interface ModuleShape {
+export interface ModuleImportsAndExports {
   readonly hasModuleSyntax: boolean;
   readonly requests: readonly ModuleRequest[];
   /** The exported names that the module itself defines. */
@@ -64,7 +64,7 @@ const nameOf = (node: Acorn.Identifier | Acorn.Literal): string =>
 const rangeOf = ({ start, end }: Acorn.Node): SourceRange => [start, end];
 
 /** Throws a `SyntaxError` unless `code` is JavaScript. `source` is the TypeScript that it came from. */
-export function moduleShapeOf(code: string, source: string): ModuleShape {
+export function moduleShapeOf(code: string, source: string): ModuleImportsAndExports {
   const { body, sourceType } = parse(code);
   const exportLists = body.flatMap((node) =>
     node.type === 'ExportNamedDeclaration' && !node.source ? node.specifiers : [],

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { type CompiledSource, compileSource, runsWithoutLoader } from './compile.ts';
 import { resolveThroughHooks } from './hook-chain.ts';
-import { findFile, isSource } from './resolve.ts';
+import { findFile, isSourceFile } from './resolve.ts';
 import type { ImportBinding, SourceRange } from './shape.ts';
 
 // `import { Order }` does not say whether Order is a type, and Node refuses to link an import of a type. A
@@ -71,7 +71,7 @@ function isType({ use, imported }: ImportBinding, specifier: string, file: strin
  */
 function kindOf(name: string, specifier: string, parent: string, visited: Set<string>): Kind {
   const file = targetOf(specifier, parent);
-  if (file === undefined || !isSource(file)) return 'value';
+  if (file === undefined || !isSourceFile(file)) return 'value';
   if (visited.has(`${name} ${file}`)) return 'absent';
   visited.add(`${name} ${file}`);
 

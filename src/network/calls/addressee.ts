@@ -9,7 +9,7 @@
  */
 import { authorityOf, Misdirected } from '../../foundation/std/index.ts';
 import type { Outcome } from './core/events.ts';
-import { type Instance, isRegistered } from './discovery.ts';
+import { type Instance, isRegisteredInstance } from './discovery.ts';
 
 /** @internal */
 export const addresseeHeader = 'x-holdfast-service';
@@ -23,7 +23,7 @@ export const addresseeMetadata = (service: string): { readonly named: string } =
  * @internal
  */
 export const addresseeHeaderValue = (service: string, instance: Instance): string | undefined =>
-  isRegistered(instance)
+  isRegisteredInstance(instance)
     ? `${encodeURIComponent(instance.metadata?.named ?? service)}@${authorityOf(instance)}`
     : undefined;
 
@@ -55,6 +55,6 @@ export function misdirectionError(
 ): Extract<Outcome, { type: 'failed' }> | undefined {
   const isStranger = mustEchoAddressee(status) && !hasAddressee && instance.metadata?.named !== undefined;
   const isRefusedByAnotherService = status === 421 && hasAddressee;
-  if (!(isRefusedByAnotherService || isStranger) || !isRegistered(instance)) return undefined;
+  if (!(isRefusedByAnotherService || isStranger) || !isRegisteredInstance(instance)) return undefined;
   return { type: 'failed', error: new Misdirected(`${instance.id} at ${authorityOf(instance)}`) };
 }

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { CallContext, contextFromHeaders, runInContext } from './context.ts';
 import { limits } from './limits.ts';
-import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
+import { CallsFixture, rejectionOf, type TestRequestHandler } from './testing/stage.ts';
 import { parseTraceparent } from './trace.ts';
 
 const stage = new CallsFixture();
@@ -15,7 +15,7 @@ afterEach(async () => {
 
 const callsTo = (...ports: number[]) => stage.calls(ports);
 
-const echoBody: Handler = (request, response) => {
+const echoBody: TestRequestHandler = (request, response) => {
   const chunks: Buffer[] = [];
   request.on('data', (chunk) => chunks.push(chunk));
   request.on('end', () => {
@@ -188,7 +188,7 @@ describe('request', () => {
 });
 
 describe('context propagation', () => {
-  const heard: Handler = (request, response) => response.end(JSON.stringify(request.headers));
+  const heard: TestRequestHandler = (request, response) => response.end(JSON.stringify(request.headers));
 
   it('sends the remaining time and a new trace', async () => {
     const port = await stage.http(heard);

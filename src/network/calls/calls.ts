@@ -36,7 +36,7 @@ import { limits } from './limits.ts';
 import { LinkConnections } from './link/connections.ts';
 import { LinkExchange } from './link/exchange.ts';
 import type { UpstreamPolicy } from './policy.ts';
-import { checkPolicies, checkPreferences } from './policy-check.ts';
+import { checkPolicies, checkResponsePreferences } from './policy-check.ts';
 import { attemptHeaderNames, mergeHeaders } from './propagation.ts';
 import { formatTraceparent } from './trace.ts';
 
@@ -152,7 +152,7 @@ class ProcessCalls implements Calls, TransportCaller {
     context: CallContext | undefined,
     repeatability: Repeatability,
   ): CallTerms {
-    checkPreferences(preferences);
+    checkResponsePreferences(preferences);
     const policy = this.#policies.get(service);
     return {
       idempotent: repeatability !== 'never',

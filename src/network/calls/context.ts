@@ -148,7 +148,7 @@ export function runInContext<Args extends readonly unknown[], Result>(
 }
 
 /** @internal Runs `work` so that nothing it starts belongs to the current request. */
-export function outsideContext<Args extends readonly unknown[], Result>(
+export function outsideRequestContext<Args extends readonly unknown[], Result>(
   work: (...args: Args) => Result,
   ...args: Args
 ): Result {

@@ -35,7 +35,7 @@ export interface Instance {
 }
 
 /** Whether the instance comes from a registry, unlike one at a fixed address. */
-export const isRegistered = ({ incarnation }: Instance): boolean => incarnation !== 'fixed';
+export const isRegisteredInstance = ({ incarnation }: Instance): boolean => incarnation !== 'fixed';
 
 /** Returns a discovery with a fixed list of addresses. */
 export function fixedDiscovery(services: Readonly<Record<string, readonly Instance[]>>): Discovery {

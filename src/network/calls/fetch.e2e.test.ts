@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 import * as zlib from 'node:zlib';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
+import { CallsFixture, rejectionOf, type TestRequestHandler } from './testing/stage.ts';
 
 const stage = new CallsFixture();
 afterEach(() => stage.clear());
@@ -110,7 +110,7 @@ it("behaves as Node's fetch does, for the caller and for the service", async () 
   );
 }, 60_000);
 
-const serving = async (handler: Handler) => stage.calls([await stage.http(handler)]);
+const serving = async (handler: TestRequestHandler) => stage.calls([await stage.http(handler)]);
 
 describe('a redirect', () => {
   it('a redirect loop fails with an error that names the limit', async () => {
@@ -203,7 +203,7 @@ describe('a streamed response', () => {
 
 it('retries a short response that breaks off', async () => {
   let count = 0;
-  const handler: Handler = (_, response) => {
+  const handler: TestRequestHandler = (_, response) => {
     response.writeHead(200, { 'content-length': 4 });
     if (count++ === 0) response.write('ha', () => response.destroy());
     else response.end('good');

@@ -58,7 +58,10 @@ export function checkPolicies(policies: Readonly<Record<string, UpstreamPolicy>>
 }
 
 /** Validates the options of one call in the same way. */
-export function checkPreferences({ attemptTimeoutMs, responseBytesMax }: ResponsePreferences): void {
+export function checkResponsePreferences({
+  attemptTimeoutMs,
+  responseBytesMax,
+}: ResponsePreferences): void {
   if (responseBytesMax !== undefined && !(responseBytesMax >= 1)) {
     throw new HoldfastError(
       'invalid_argument',

@@ -1,14 +1,14 @@
 import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
-import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
+import { CallsFixture, rejectionOf, type TestRequestHandler } from './testing/stage.ts';
 
 const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 
 const named =
-  (name: string): Handler =>
+  (name: string): TestRequestHandler =>
   (_, response) => {
     response.setHeader('x-name', name);
     response.end();

@@ -7,7 +7,7 @@ import type { RequestOptions } from './caller.ts';
 import { CallContext, runInContext } from './context.ts';
 import type { EndpointState } from './core/explain.ts';
 import { Parrot } from './testing/gen/parrot_pb.js';
-import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
+import { CallsFixture, rejectionOf, type TestRequestHandler } from './testing/stage.ts';
 
 const stage = new CallsFixture();
 
@@ -15,11 +15,11 @@ afterEach(() => stage.clear());
 
 /** Responds to each request with the next of these statuses, and then repeats the last one. */
 function statuses(...list: readonly [number, Record<string, string>?][]): {
-  handler: Handler;
+  handler: TestRequestHandler;
   heard: unknown[];
 } {
   const heard: unknown[] = [];
-  const handler: Handler = (request, response) => {
+  const handler: TestRequestHandler = (request, response) => {
     const [status, headers] = list[Math.min(heard.length, list.length - 1)] ?? [200];
     heard.push(request.headers['x-holdfast-attempt']);
     request.resume();

@@ -1,11 +1,11 @@
-/** Classes of bytes, each a bit in `classBits`. */
+/** Classes of bytes, each a bit in `byteClassBits`. */
 export const tokenByteBit = 1;
 /** The bytes of a header value (RFC 9110, 5.5): visible ASCII, space, tab and everything above ASCII. */
 export const valueByteBit = 2;
 /** The bytes of a start line: visible ASCII and space. */
 export const startLineByteBit = 4;
 
-export const classBits: Uint8Array = Uint8Array.from({ length: 256 }, (_, code) => {
+export const byteClassBits: Uint8Array = Uint8Array.from({ length: 256 }, (_, code) => {
   const isVisible = code > 0x20 && code < 0x7f;
   const isTokenCharacter = isVisible && /[\w!#$%&'*+.^`|~-]/.test(String.fromCharCode(code));
   const isSpace = code === 0x20;

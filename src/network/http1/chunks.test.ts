@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ChunkReader, FieldNames, incomplete, limits } from './index.ts';
+import { ChunkReader, FieldNames, headIncomplete, limits } from './index.ts';
 import type { ParseResult } from './testing/messages.ts';
 import { readInAllSplits } from './testing/splits.ts';
 
@@ -69,7 +69,7 @@ describe('chunked encoding', () => {
     const reader = new ChunkReader(new FieldNames(), limits);
     const pieces: Buffer[] = [];
     reader.reset();
-    expect(reader.take(Buffer.from('3\r\n'), 0, (data) => pieces.push(data))).toBe(incomplete);
+    expect(reader.take(Buffer.from('3\r\n'), 0, (data) => pieces.push(data))).toBe(headIncomplete);
     const bytes = Buffer.from('abc');
     reader.take(bytes, 0, (data) => pieces.push(data));
     expect(pieces).toHaveLength(1);

@@ -1,6 +1,6 @@
 import { carriageReturn, lineFeed } from './characters.ts';
-import { type FieldNames, field } from './field-names.ts';
-import { HeadReader, incomplete, refused } from './head.ts';
+import { type FieldNames, headerFieldCodes } from './field-names.ts';
+import { HeadReader, headIncomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
@@ -40,7 +40,7 @@ export class ChunkReader {
 
   /**
    * Passes the chunk data in `bytes`, starting at `from`, to `onData` without copying. Returns the offset at
-   * which the body ends, `incomplete` or `refused`.
+   * which the body ends, `headIncomplete` or `refused`.
    */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void): number {
     let at = from;
@@ -59,7 +59,7 @@ export class ChunkReader {
         at++;
       }
     }
-    return incomplete;
+    return headIncomplete;
   }
 
   #takeByte(byte: number): ParseProblem | undefined {
@@ -130,7 +130,7 @@ export class ChunkReader {
     if (end < 0) return end;
     for (let index = 0; index < this.trailer.fieldCount; index++) {
       // Headers that affect framing or routing are not allowed in trailers (RFC 9110, 6.5.1).
-      if (this.trailer.codeAt(index) !== field.ordinary) {
+      if (this.trailer.codeAt(index) !== headerFieldCodes.ordinary) {
         this.problem = badRequestProblem(
           `The trailer has a header that must not be there: ${this.trailer.nameAt(index)}.`,
         );

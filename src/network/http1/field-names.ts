@@ -1,7 +1,7 @@
 import { dash, underscore } from './characters.ts';
 
 /** Codes that classify headers for parsers and proxies. Codes from `firstOwn` on are user-defined. */
-export const field = {
+export const headerFieldCodes = {
   ordinary: 0,
   /**
    * A known header spelled with `_` for `-`. Some servers treat it as the real header, so it is never
@@ -21,18 +21,18 @@ export const field = {
 } as const;
 
 const known: Readonly<Record<string, number>> = {
-  host: field.host,
-  'content-length': field.contentLength,
-  'transfer-encoding': field.transferEncoding,
-  connection: field.connection,
-  upgrade: field.upgrade,
-  expect: field.expect,
-  te: field.te,
-  'keep-alive': field.hop,
-  'proxy-authenticate': field.hop,
-  'proxy-authorization': field.hop,
-  'proxy-connection': field.hop,
-  trailer: field.hop,
+  host: headerFieldCodes.host,
+  'content-length': headerFieldCodes.contentLength,
+  'transfer-encoding': headerFieldCodes.transferEncoding,
+  connection: headerFieldCodes.connection,
+  upgrade: headerFieldCodes.upgrade,
+  expect: headerFieldCodes.expect,
+  te: headerFieldCodes.te,
+  'keep-alive': headerFieldCodes.hop,
+  'proxy-authenticate': headerFieldCodes.hop,
+  'proxy-authorization': headerFieldCodes.hop,
+  'proxy-connection': headerFieldCodes.hop,
+  trailer: headerFieldCodes.hop,
 };
 
 export interface KnownHeader {
@@ -61,13 +61,13 @@ export class FieldNames {
       if (compare(text, start, prefix.name) !== 'none') return prefix.code;
     }
     const candidates = this.#byLength[end - start];
-    if (candidates === undefined) return field.ordinary;
+    if (candidates === undefined) return headerFieldCodes.ordinary;
     for (const { name, code } of candidates) {
       if (name.charCodeAt(0) !== first) continue;
       const likeness = compare(text, start, name);
-      if (likeness !== 'none') return likeness === 'same' ? code : field.lookalike;
+      if (likeness !== 'none') return likeness === 'same' ? code : headerFieldCodes.lookalike;
     }
-    return field.ordinary;
+    return headerFieldCodes.ordinary;
   }
 }
 

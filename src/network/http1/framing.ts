@@ -1,10 +1,10 @@
-import { field } from './field-names.ts';
+import { headerFieldCodes } from './field-names.ts';
 import type { HeadReader } from './head.ts';
 
 /** The body length that stands for a chunked body. */
-export const chunked = -1;
+export const chunkedBodyLength = -1;
 /** The length of a response body that ends when the connection closes. */
-export const untilClose = -2;
+export const untilCloseBodyLength = -2;
 
 export const invalidLengthProblem =
   'Content-Length must be there once, and be a whole number without leading zeros.';
@@ -47,8 +47,8 @@ export function connectionOptions(head: HeadReader, value: string): number {
   const options = value.toLowerCase().split(',');
   const names = new Set(options.map((option) => option.trim()));
   for (let index = 0; index < head.fieldCount; index++) {
-    if (head.codeAt(index) === field.ordinary && names.has(head.nameAt(index)))
-      head.recode(index, field.hop);
+    if (head.codeAt(index) === headerFieldCodes.ordinary && names.has(head.nameAt(index)))
+      head.recode(index, headerFieldCodes.hop);
   }
   return (
     (names.has('close') ? connectionOptionBits.close : 0) |

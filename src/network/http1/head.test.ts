@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FieldNames, field, HeadReader, incomplete, limits, refused } from './index.ts';
+import { FieldNames, HeadReader, headerFieldCodes, headIncomplete, limits, refused } from './index.ts';
 import { readInAllSplits } from './testing/splits.ts';
 
 const line = 'GET / HTTP/1.1\r\nHost: shop\r\n';
@@ -11,14 +11,14 @@ describe('headers', () => {
         "x-OWN:\t4\r\n!#$%&'*+-.^_`|~9: :5:\r\n\r\n",
     );
     expect(messages[0]?.fields).toEqual([
-      ['host', 'shop', field.host],
-      ['a', '1', field.ordinary],
-      ['b', '2 \t 3', field.ordinary],
-      ['c', '', field.ordinary],
-      ['d', '', field.ordinary],
-      ['e', '\xfc"\x80', field.ordinary],
-      ['x-own', '4', field.firstOwn],
-      ["!#$%&'*+-.^_`|~9", ':5:', field.ordinary],
+      ['host', 'shop', headerFieldCodes.host],
+      ['a', '1', headerFieldCodes.ordinary],
+      ['b', '2 \t 3', headerFieldCodes.ordinary],
+      ['c', '', headerFieldCodes.ordinary],
+      ['d', '', headerFieldCodes.ordinary],
+      ['e', '\xfc"\x80', headerFieldCodes.ordinary],
+      ['x-own', '4', headerFieldCodes.firstOwn],
+      ["!#$%&'*+-.^_`|~9", ':5:', headerFieldCodes.ordinary],
     ]);
   });
 
@@ -98,16 +98,29 @@ describe('HeadReader', () => {
       return marks;
     };
     expect(head.linesWithout(dropped())).toBe('Host: shop\r\nA: 1\r\nConnection: x\r\nB:2\r\nB: 3 \r\n');
-    expect(head.linesWithout(dropped(field.connection))).toBe('Host: shop\r\nA: 1\r\nB:2\r\nB: 3 \r\n');
-    head.recode(4, field.hop);
-    expect(head.linesWithout(dropped(field.host, field.connection, field.hop))).toBe('A: 1\r\nB:2\r\n');
-    expect(head.linesWithout(dropped(field.ordinary, field.host, field.connection, field.hop))).toBe('');
+    expect(head.linesWithout(dropped(headerFieldCodes.connection))).toBe(
+      'Host: shop\r\nA: 1\r\nB:2\r\nB: 3 \r\n',
+    );
+    head.recode(4, headerFieldCodes.hop);
+    expect(
+      head.linesWithout(dropped(headerFieldCodes.host, headerFieldCodes.connection, headerFieldCodes.hop)),
+    ).toBe('A: 1\r\nB:2\r\n');
+    expect(
+      head.linesWithout(
+        dropped(
+          headerFieldCodes.ordinary,
+          headerFieldCodes.host,
+          headerFieldCodes.connection,
+          headerFieldCodes.hop,
+        ),
+      ),
+    ).toBe('');
   });
 
   it('does not count a leading empty line as the start of a head', () => {
     const head = new HeadReader(new FieldNames(), limits, 'request');
-    expect([head.take(Buffer.from('\r\n'), 0), head.hasBegun]).toEqual([incomplete, false]);
-    expect([head.take(Buffer.from('G'), 0), head.hasBegun]).toEqual([incomplete, true]);
+    expect([head.take(Buffer.from('\r\n'), 0), head.hasBegun]).toEqual([headIncomplete, false]);
+    expect([head.take(Buffer.from('G'), 0), head.hasBegun]).toEqual([headIncomplete, true]);
     head.reset();
     expect(head.hasBegun).toBe(false);
   });

@@ -1,6 +1,6 @@
 import {
+  byteClassBits,
   carriageReturn,
-  classBits,
   colon,
   lineFeed,
   space,
@@ -14,7 +14,7 @@ import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
 /** The result of `take` when it needs more bytes. */
-export const incomplete = -1;
+export const headIncomplete = -1;
 /** The result of `take` when the input is invalid. `problem` then says why. */
 export const refused = -2;
 
@@ -82,20 +82,22 @@ export class HeadReader {
     this.#emptyLines = 0;
   }
 
-  /** Parses `bytes` starting at `from`. Returns the offset of the head's end, `incomplete` or `refused`. */
+  /**
+   * Parses `bytes` starting at `from`. Returns the offset of the head's end, `headIncomplete` or `refused`.
+   */
   take(bytes: Buffer, from: number): number {
     if (this.problem !== undefined) return refused;
     const start = this.#phase <= phase.emptyLine ? this.#skipEmptyLines(bytes, from) : from;
-    if (start < 0 || start === bytes.length) return start < 0 ? start : incomplete;
+    if (start < 0 || start === bytes.length) return start < 0 ? start : headIncomplete;
     // Bytes beyond the limit are never examined, so that the error does not depend on how input is split.
     const limitAt = start + this.#limits.headBytesMax - this.#size;
     const end = this.#scan(bytes, start, limitAt < bytes.length ? limitAt : bytes.length);
     if (end === refused) return refused;
-    const stop = end === incomplete ? Math.min(limitAt, bytes.length) : end;
+    const stop = end === headIncomplete ? Math.min(limitAt, bytes.length) : end;
     const text = bytes.toString('latin1', start, stop);
     this.text = this.text === '' ? text : this.text + text;
     this.#size += stop - start;
-    if (end !== incomplete) this.#recognise();
+    if (end !== headIncomplete) this.#recognise();
     else if (stop === limitAt) return this.#refuse(this.#tooLarge());
     return end;
   }
@@ -184,8 +186,7 @@ export class HeadReader {
     let next = this.#phase;
     let place = this.fieldCount * stride;
     let at = from;
-    // The phases are in wire order, so a complete head falls through them in sequence, without a dispatch on
-    // the phase.
+    // The phases are in wire order, so a complete head falls through them without a dispatch.
     while (at < stop) {
       if (next === phase.line) {
         at = skip(bytes, at, stop, this.#lineClass);
@@ -208,7 +209,7 @@ export class HeadReader {
           if (++at === stop) break;
         } else {
           if (place === places.length - stride) return this.#refuse(this.#tooLarge());
-          if (((classBits[byte] as number) & tokenByteBit) === 0) return this.#refuse(badName(byte, true));
+          if (!isTokenByte(byte)) return this.#refuse(badName(byte, true));
           next = phase.name;
         }
       }
@@ -247,7 +248,7 @@ export class HeadReader {
     }
     this.fieldCount = place / stride;
     this.#phase = next;
-    return incomplete;
+    return headIncomplete;
   }
 
   #refuse(problem: ParseProblem): typeof refused {
@@ -269,12 +270,14 @@ export class HeadReader {
 
 const stride = 5;
 
+const isTokenByte = (byte: number): boolean => ((byteClassBits[byte] as number) & tokenByteBit) !== 0;
+
 const isSpace = (byte: number | undefined): boolean => byte === space || byte === tab;
 
 /** Returns the offset of the first byte that is not in the class. */
 function skip(bytes: Buffer, from: number, stop: number, wanted: number): number {
   let at = from;
-  while (at < stop && ((classBits[bytes[at] as number] as number) & wanted) !== 0) at++;
+  while (at < stop && ((byteClassBits[bytes[at] as number] as number) & wanted) !== 0) at++;
   return at;
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chunked } from './index.ts';
+import { chunkedBodyLength } from './index.ts';
 import { readInAllSplits } from './testing/splits.ts';
 
 const head = (...lines: string[]): string => `${lines.join('\r\n')}\r\n\r\n`;
@@ -39,7 +39,7 @@ describe('a request', () => {
     expect(messages.map(({ about, body }) => [about.target, about.bodyLength, body])).toEqual([
       ['/a?b=c', 0, ''],
       ['/b', 5, 'GET /'],
-      ['/c', chunked, 'abc'],
+      ['/c', chunkedBodyLength, 'abc'],
       ['/a?b=c', 0, ''],
     ]);
     expect(messages[2]?.trailer).toEqual([['x-sum', '1', 0]]);

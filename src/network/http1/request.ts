@@ -1,7 +1,7 @@
 import { isAuthority } from '../../foundation/std/index.ts';
-import { type FieldNames, field } from './field-names.ts';
+import { type FieldNames, headerFieldCodes } from './field-names.ts';
 import {
-  chunked,
+  chunkedBodyLength,
   connectionOptionBits,
   connectionOptions,
   invalidCodingProblem,
@@ -10,7 +10,7 @@ import {
   isPersistentConnection,
   parseContentLength,
 } from './framing.ts';
-import { HeadReader, incomplete, refused } from './head.ts';
+import { HeadReader, headIncomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 import { methodLengthOf, readNonOriginTarget } from './request-line.ts';
@@ -24,7 +24,7 @@ export class RequestReader {
   /** The target in origin form (converted from absolute form), `*`, or the authority of a CONNECT. */
   target = '';
   isHttp10 = false;
-  /** The body length in bytes, or `chunked`. */
+  /** The body length in bytes, or `chunkedBodyLength`. */
   bodyLength = 0;
   /** The host of an absolute-form target, or else the Host header. An HTTP/1.0 request may have neither. */
   host: string | undefined;
@@ -43,7 +43,7 @@ export class RequestReader {
   /** Like `HeadReader.take`. Once a head is complete, this reader's fields describe that request. */
   take(bytes: Buffer, from: number): number {
     const end = this.head.take(bytes, from);
-    if (end === incomplete) return incomplete;
+    if (end === headIncomplete) return headIncomplete;
     this.problem =
       end === refused ? this.head.problem : (this.#readLine() ?? this.#readFields() ?? this.#readTarget());
     return this.problem === undefined ? end : refused;
@@ -83,28 +83,28 @@ export class RequestReader {
 
     for (let index = 0; index < head.fieldCount; index++) {
       const code = head.codeAt(index);
-      if (code < field.host || code > field.expect) continue;
+      if (code < headerFieldCodes.host || code > headerFieldCodes.expect) continue;
       const value = head.valueAt(index);
       switch (code) {
-        case field.host:
+        case headerFieldCodes.host:
           if (this.host !== undefined) return badRequestProblem('There is more than one Host.');
           if (!isAuthority(value))
             return badRequestProblem('Host is not a host name with an optional port.');
           this.host = value;
           break;
-        case field.contentLength:
+        case headerFieldCodes.contentLength:
           if (length !== undefined) return badRequestProblem(invalidLengthProblem);
           length = parseContentLength(value);
           if (length === undefined) return badRequestProblem(invalidLengthProblem);
           break;
-        case field.transferEncoding:
+        case headerFieldCodes.transferEncoding:
           if (hasCoding || !isChunked(head, index)) return badRequestProblem(invalidCodingProblem);
           hasCoding = true;
           break;
-        case field.connection:
+        case headerFieldCodes.connection:
           options |= connectionOptions(head, value);
           break;
-        case field.upgrade:
+        case headerFieldCodes.upgrade:
           upgrade = value.toLowerCase();
           break;
         default:
@@ -120,7 +120,7 @@ export class RequestReader {
     }
     if (hasCoding && this.isHttp10) return badRequestProblem('HTTP/1.0 knows no Transfer-Encoding.');
 
-    this.bodyLength = hasCoding ? chunked : (length ?? 0);
+    this.bodyLength = hasCoding ? chunkedBodyLength : (length ?? 0);
     this.isKeptAlive = isPersistentConnection(options, this.isHttp10);
     // Neither Upgrade nor Expect applies to HTTP/1.0 (RFC 9110, 7.8 and 10.1.1).
     this.upgrade = (options & connectionOptionBits.upgrade) !== 0 && !this.isHttp10 ? upgrade : undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chunked, untilClose } from './index.ts';
+import { chunkedBodyLength, untilCloseBodyLength } from './index.ts';
 import type { ParseResult } from './testing/messages.ts';
 import { readInAllSplits } from './testing/splits.ts';
 
@@ -15,8 +15,8 @@ describe('a response', () => {
 
   it.each([
     ['GET', 'HTTP/1.1 200 OK', [length], 5, true],
-    ['GET', 'HTTP/1.1 200 OK', [coding], chunked, true],
-    ['GET', 'HTTP/1.1 200 OK', [], untilClose, false],
+    ['GET', 'HTTP/1.1 200 OK', [coding], chunkedBodyLength, true],
+    ['GET', 'HTTP/1.1 200 OK', [], untilCloseBodyLength, false],
     ['GET', 'HTTP/1.1 200 OK', ['Content-Length: 0', close], 0, false],
     ['GET', 'HTTP/1.1 200 OK', ['Content-Length: 0', close, 'Connection: keep-alive'], 0, false],
     ['GET', 'HTTP/1.0 200 OK', [length], 5, false],

@@ -1,15 +1,15 @@
-import { type FieldNames, field } from './field-names.ts';
+import { type FieldNames, headerFieldCodes } from './field-names.ts';
 import {
-  chunked,
+  chunkedBodyLength,
   connectionOptions,
   invalidCodingProblem,
   invalidLengthProblem,
   isChunked,
   isPersistentConnection,
   parseContentLength,
-  untilClose,
+  untilCloseBodyLength,
 } from './framing.ts';
-import { HeadReader, incomplete, refused } from './head.ts';
+import { HeadReader, headIncomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
@@ -22,7 +22,7 @@ const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 export class ResponseReader {
   readonly head: HeadReader;
   status = 0;
-  /** The body length in bytes, `chunked` or `untilClose`. */
+  /** The body length in bytes, `chunkedBodyLength` or `untilCloseBodyLength`. */
   bodyLength = 0;
   /** Whether the server goes on using the connection. */
   isKeptAlive = true;
@@ -35,7 +35,7 @@ export class ResponseReader {
   /** As `HeadReader.take`. `method` is that of the request. */
   take(bytes: Buffer, from: number, method: string): number {
     const end = this.head.take(bytes, from);
-    if (end === incomplete) return incomplete;
+    if (end === headIncomplete) return headIncomplete;
     this.problem = end === refused ? this.head.problem : this.#read(method);
     return this.problem === undefined ? end : refused;
   }
@@ -57,13 +57,13 @@ export class ResponseReader {
     let options = 0;
     for (let index = 0; index < head.fieldCount; index++) {
       const code = head.codeAt(index);
-      if (code < field.contentLength || code > field.connection) continue;
+      if (code < headerFieldCodes.contentLength || code > headerFieldCodes.connection) continue;
       const value = head.valueAt(index);
-      if (code === field.contentLength) {
+      if (code === headerFieldCodes.contentLength) {
         if (length !== undefined) return badRequestProblem(invalidLengthProblem);
         length = parseContentLength(value);
         if (length === undefined) return badRequestProblem(invalidLengthProblem);
-      } else if (code === field.transferEncoding) {
+      } else if (code === headerFieldCodes.transferEncoding) {
         if (hasCoding || !isChunked(head, index)) return badRequestProblem(invalidCodingProblem);
         hasCoding = true;
       } else {
@@ -74,13 +74,13 @@ export class ResponseReader {
     if (hasCoding && (length !== undefined || isHttp10)) return badRequestProblem(invalidCodingProblem);
     const isNeverWithBody = this.status < 200 || this.status === 204;
     const isBodiless = isNeverWithBody || method === 'HEAD' || this.status === 304;
-    this.bodyLength = isBodiless ? 0 : hasCoding ? chunked : (length ?? untilClose);
+    this.bodyLength = isBodiless ? 0 : hasCoding ? chunkedBodyLength : (length ?? untilCloseBodyLength);
 
     // The connection is not reused if the server declares a body where none is allowed: sending it would
     // corrupt the next response.
     const isDoubtful = isNeverWithBody && (hasCoding || (length ?? 0) > 0);
     this.isKeptAlive =
-      isPersistentConnection(options, isHttp10) && this.bodyLength !== untilClose && !isDoubtful;
+      isPersistentConnection(options, isHttp10) && this.bodyLength !== untilCloseBodyLength && !isDoubtful;
     return undefined;
   }
 }

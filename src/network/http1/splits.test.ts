@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
-import { forSeeds } from '../../foundation/std/testing/index.ts';
-import { FieldNames, field, HeadReader, limits } from './index.ts';
+import { forEachSeed } from '../../foundation/std/testing/index.ts';
+import { FieldNames, HeadReader, headerFieldCodes, limits } from './index.ts';
 import { parseResultOf, type ReadOptions } from './testing/messages.ts';
 import { mutatedMessages } from './testing/mutated.ts';
 import { expectSameParseResult } from './testing/splits.ts';
@@ -27,7 +27,7 @@ it.each([
 ] as ['requests' | 'answers', ReadOptions][])('parses %s with %j in any split', (kind, options) => {
   let whole = 0;
   let refused = 0;
-  forSeeds(2_000, (prng) => {
+  forEachSeed(2_000, (prng) => {
     const bytes = Buffer.from(mutatedMessages(prng, kind), 'latin1');
     const outcome = parseResultOf([bytes], options);
     if (outcome.isBetween) whole++;
@@ -43,9 +43,15 @@ it.each([
 
 it('forwarded header lines parse to the original headers minus the dropped ones', () => {
   const dropped = new Uint8Array(32);
-  for (const code of [field.lookalike, field.connection, field.hop, field.te]) dropped[code] = 1;
+  for (const code of [
+    headerFieldCodes.lookalike,
+    headerFieldCodes.connection,
+    headerFieldCodes.hop,
+    headerFieldCodes.te,
+  ])
+    dropped[code] = 1;
   const names = new FieldNames();
-  forSeeds(2_000, (prng) => {
+  forEachSeed(2_000, (prng) => {
     const text = mutatedMessages(prng, 'requests');
     const head = new HeadReader(names, limits, 'request');
     if (head.take(Buffer.from(text, 'latin1'), 0) < 0) return;

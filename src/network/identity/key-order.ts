@@ -1,6 +1,6 @@
 import { limits } from './limits.ts';
 
-export interface KeyAge {
+export interface SigningKeyAge {
   readonly createdAtMs: number;
 }
 
@@ -8,7 +8,10 @@ export interface KeyAge {
  * Orders the published keys with the signing key first. That is the newest one that verifiers have had time
  * to fetch, or else the oldest.
  */
-export function signingKeyFirst<Key extends KeyAge>(keys: readonly Key[], nowMs: number): readonly Key[] {
+export function signingKeyFirst<Key extends SigningKeyAge>(
+  keys: readonly Key[],
+  nowMs: number,
+): readonly Key[] {
   const newestFirst = [...keys].sort((a, b) => b.createdAtMs - a.createdAtMs);
   const isKnown = ({ createdAtMs }: Key): boolean => createdAtMs + limits.keyAnnouncedMs <= nowMs;
   const signing = newestFirst.find(isKnown) ?? newestFirst.at(-1);
@@ -20,7 +23,7 @@ export function signingKeyFirst<Key extends KeyAge>(keys: readonly Key[], nowMs:
  * Whether the next key should be created, which happens before it starts signing. A key that is dated too far
  * in the future is ignored.
  */
-export function isKeyRotationDue(keys: readonly KeyAge[], nowMs: number): boolean {
+export function isKeyRotationDue(keys: readonly SigningKeyAge[], nowMs: number): boolean {
   const times = keys.map(({ createdAtMs }) => createdAtMs);
   const newestMs = Math.max(-Infinity, ...times.filter((atMs) => atMs <= nowMs + limits.keyAnnouncedMs));
   return newestMs + limits.keyRotationMs <= nowMs;
@@ -28,7 +31,7 @@ export function isKeyRotationDue(keys: readonly KeyAge[], nowMs: number): boolea
 
 /** Keys created before this had stopped signing two token lifetimes ago, so their tokens have expired. */
 export function keyRetentionCutoffMs(
-  keys: readonly KeyAge[],
+  keys: readonly SigningKeyAge[],
   nowMs: number,
   tokenLifetimeMs: number,
 ): number {

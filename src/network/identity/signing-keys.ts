@@ -9,7 +9,7 @@ import { createSigningKey, exportSigningKey, importSigningKey, KeySet, type Publ
 type Queries = Kysely<any>;
 
 /** The part of a service's database that keys need. */
-export type KeyDatabase = Pick<Queries, 'selectFrom'> & {
+export type SigningKeyDatabase = Pick<Queries, 'selectFrom'> & {
   exclusively<T>(work: (tx: Queries) => Promise<T>): Promise<T>;
 };
 
@@ -28,14 +28,14 @@ interface StoredKey {
 
 /** The rotating keys of an issuer, which its instances share in their database. `Tokens` wraps it. */
 export class SigningKeys {
-  readonly #database: KeyDatabase;
+  readonly #database: SigningKeyDatabase;
   readonly #clock: Clock;
   readonly #options: SigningKeysOptions;
   #keys: KeySet | undefined;
   #issuer: TokenIssuer | undefined;
 
   static async open(
-    database: KeyDatabase,
+    database: SigningKeyDatabase,
     clock: Clock,
     options: SigningKeysOptions,
   ): Promise<SigningKeys> {
@@ -44,7 +44,7 @@ export class SigningKeys {
     return keys;
   }
 
-  private constructor(database: KeyDatabase, clock: Clock, options: SigningKeysOptions) {
+  private constructor(database: SigningKeyDatabase, clock: Clock, options: SigningKeysOptions) {
     this.#database = database;
     this.#clock = clock;
     this.#options = options;

@@ -3,7 +3,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { KeySource } from './key-source.ts';
 import type { PublicKeys } from './keys.ts';
 import { limits } from './limits.ts';
-import { type KeyDatabase, SigningKeys } from './signing-keys.ts';
+import { type SigningKeyDatabase, SigningKeys } from './signing-keys.ts';
 import { TokenVerifier } from './verifier.ts';
 
 /** The parts of a service's context that an issuer needs. */
@@ -11,7 +11,9 @@ export interface TokensContext {
   readonly name: string;
   readonly host: { readonly clock: Clock };
   readonly log: { warn(fields: Readonly<Record<string, unknown>>): void };
-  readonly database: KeyDatabase & { migrate(owner: string, migrations: readonly string[]): Promise<void> };
+  readonly database: SigningKeyDatabase & {
+    migrate(owner: string, migrations: readonly string[]): Promise<void>;
+  };
 }
 
 export interface TokensOptions {

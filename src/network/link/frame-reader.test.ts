@@ -3,7 +3,7 @@ import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { FrameReader } from './frame-reader.ts';
 import { OutgoingFrameBuffer } from './outbox.ts';
-import { frameHeaderProblem, frameType, headerBytes, magic, readU16, readU32 } from './wire.ts';
+import { frameHeaderBytes, frameHeaderProblem, frameType, magic, readU16, readU32 } from './wire.ts';
 
 const seed = seedOf(import.meta.url);
 const payloadBytesMax = 1000;
@@ -47,14 +47,14 @@ function expected(bytes: Uint8Array): { frames: Frame[]; problem: boolean } {
     if (bytes[at] !== magic[at]) return { frames, problem: true };
   }
   let at = magic.length;
-  while (bytes.length - at >= headerBytes) {
+  while (bytes.length - at >= frameHeaderBytes) {
     const length = readU32(bytes, at);
     const [type, zero] = [bytes[at + 4] as number, bytes[at + 5] as number];
     const [kind, id] = [readU16(bytes, at + 6), readU32(bytes, at + 8)];
     if (frameHeaderProblem(type, zero, kind, id, length) !== undefined || length > payloadBytesMax) {
       return { frames, problem: true };
     }
-    const start = at + headerBytes;
+    const start = at + frameHeaderBytes;
     if (start + length > bytes.length) break;
     const payload = Buffer.from(bytes.subarray(start, start + length)).toString('hex');
     frames.push({ type, kind, id, payload });

@@ -1,4 +1,4 @@
-import { frameHeaderProblem, headerBytes, magic, readU16, readU32 } from './wire.ts';
+import { frameHeaderBytes, frameHeaderProblem, magic, readU16, readU32 } from './wire.ts';
 
 /** Takes the frames of a connection in their order. */
 export interface FrameSink {
@@ -15,7 +15,7 @@ export class FrameReader {
   payloadBytesMax: number;
   #magicLength = 0;
   /** The first part of a header, when the rest has not arrived. */
-  readonly #head = new Uint8Array(headerBytes);
+  readonly #head = new Uint8Array(frameHeaderBytes);
   #headLength = 0;
   /** The payload that has arrived in part. */
   #payload: Uint8Array | undefined;
@@ -46,8 +46,8 @@ export class FrameReader {
     if (this.#stopped) return undefined;
     let at = this.#takeMagic(chunk);
     at = this.#finish(chunk, at, sink);
-    while (!this.#stopped && chunk.length - at >= headerBytes && this.#begin(chunk, at)) {
-      const start = at + headerBytes;
+    while (!this.#stopped && chunk.length - at >= frameHeaderBytes && this.#begin(chunk, at)) {
+      const start = at + frameHeaderBytes;
       const end = start + this.#length;
       if (end > chunk.length) {
         at = this.#keep(chunk, start);
@@ -79,11 +79,11 @@ export class FrameReader {
     let at = start;
     if (this.#stopped) return at;
     if (this.#headLength > 0) {
-      const part = chunk.subarray(at, at + headerBytes - this.#headLength);
+      const part = chunk.subarray(at, at + frameHeaderBytes - this.#headLength);
       this.#head.set(part, this.#headLength);
       this.#headLength += part.length;
       at += part.length;
-      if (this.#headLength < headerBytes) return at;
+      if (this.#headLength < frameHeaderBytes) return at;
       this.#headLength = 0;
       if (!this.#begin(this.#head, 0)) return at;
       this.#keep(chunk, chunk.length);

@@ -2,11 +2,11 @@ import type { Connection } from '../../foundation/host/index.ts';
 import { assert, must } from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
 import { FrameChannel, type LinkHost } from './channel.ts';
-import { Handshake, type HandshakeOptions } from './core/handshake.ts';
+import { type HandshakeOptions, LinkHandshake } from './core/handshake.ts';
 import { type HelloMessage, nonceBytes } from './hello.ts';
 import type { LinkLimits } from './limits.ts';
 import { PendingConnection, type PendingConnectionOwner } from './pending-connection.ts';
-import { versionMax, versionMin } from './wire.ts';
+import { linkVersionMax, linkVersionMin } from './wire.ts';
 
 export interface HandshakeTableOptions {
   readonly host: LinkHost;
@@ -97,7 +97,7 @@ export class HandshakeTable {
   } {
     const { host, limits, owner, mac, seen, onInput, onEmpty } = this.#options;
     const role = expected === undefined ? 'acceptor' : 'dialler';
-    const handshake = new Handshake({ role, own: this.#hello(), expected, mac, seen });
+    const handshake = new LinkHandshake({ role, own: this.#hello(), expected, mac, seen });
     const pending = new PendingConnection({ handshake, owner, expected, clock: host.clock, limits });
     const channel = new FrameChannel({
       host,
@@ -123,8 +123,8 @@ export class HandshakeTable {
     const payload = hello();
     assert(payload.length <= limits.helloBytesMax, 'a hello is within helloBytesMax');
     return {
-      versionMin: versions?.min ?? versionMin,
-      versionMax: versions?.max ?? versionMax,
+      versionMin: versions?.min ?? linkVersionMin,
+      versionMax: versions?.max ?? linkVersionMax,
       keyed: mac !== undefined,
       nonce: host.random.bytes(nonceBytes),
       streamWindowBytes: limits.streamWindowBytes,

@@ -1,4 +1,4 @@
-import { headerBytes, writeHeader } from './wire.ts';
+import { frameHeaderBytes, writeFrameHeader } from './wire.ts';
 
 /**
  * The buffer sizes. An idle link uses one small buffer, and a link that fills it faster than it is flushed
@@ -42,13 +42,13 @@ export class OutgoingFrameBuffer {
   frame(type: number, kind = 0, id = 0, payload: Uint8Array = nothing): void {
     const { length } = payload;
     const isCopied = length <= copiedBytesMax;
-    this.#reserve(headerBytes + (isCopied ? length : 0));
-    writeHeader(this.#piece, this.#end, type, kind, id, length);
+    this.#reserve(frameHeaderBytes + (isCopied ? length : 0));
+    writeFrameHeader(this.#piece, this.#end, type, kind, id, length);
     if (isCopied) {
-      this.#piece.set(payload, this.#end + headerBytes);
-      this.#advance(headerBytes + length);
+      this.#piece.set(payload, this.#end + frameHeaderBytes);
+      this.#advance(frameHeaderBytes + length);
     } else {
-      this.#advance(headerBytes);
+      this.#advance(frameHeaderBytes);
       this.#pushCut();
       this.#pieces.push(payload);
       this.#count(length);

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { unreachable } from '../../foundation/std/index.ts';
 import type { FrameChannel, FrameChannelListener } from './channel.ts';
-import type { Handshake } from './core/handshake.ts';
+import type { LinkHandshake } from './core/handshake.ts';
 import type {
   HandshakeEffect,
   HandshakeEvent,
@@ -27,7 +27,7 @@ export interface PendingConnectionOwner {
 }
 
 export interface PendingConnectionOptions {
-  readonly handshake: Handshake;
+  readonly handshake: LinkHandshake;
   readonly owner: PendingConnectionOwner;
   /** The dialled address, or undefined for an accepted connection. */
   readonly expected: string | undefined;

@@ -1,7 +1,7 @@
 import type { Reply } from './link.ts';
 
 /** A request from the peer that awaits its response. */
-export class ServedRequest implements Reply {
+export class ServedLinkRequest implements Reply {
   #settle: ((response: Uint8Array | string) => void) | undefined;
 
   constructor(settle: (response: Uint8Array | string) => void) {

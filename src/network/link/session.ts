@@ -8,8 +8,8 @@ import type { LinkEvent } from './events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { DownReason, Link, LinkListener, LinkStream, RequestOutcome, StreamHandlers } from './link.ts';
 import { pauseTolerantTimer } from './patient-timer.ts';
-import { decodeReason, encodeReason } from './reason.ts';
-import { ServedRequest } from './served-request.ts';
+import { decodeReasonText, encodeReasonText } from './reason.ts';
+import { ServedLinkRequest } from './served-request.ts';
 import { StreamMultiplexer } from './streams.ts';
 import { frameType, traceparentBytes, versionWithTraces } from './wire.ts';
 
@@ -190,7 +190,7 @@ export class LinkSession implements FrameChannelListener {
     } else if (type === frameType.request) this.#serve(kind, id, payload);
     else if (type === frameType.answer) this.#onResponse(id, { kind: 'answered', payload });
     else if (type === frameType.rejection) {
-      this.#onResponse(id, { kind: 'refused', reason: decodeReason(payload) });
+      this.#onResponse(id, { kind: 'refused', reason: decodeReasonText(payload) });
     } else if (type >= frameType.streamOpen && type <= frameType.credit) {
       const problem = this.#streams.frame(type, kind, id, payload);
       if (problem !== undefined) this.broke({ kind: 'garbage', message: `The peer ${problem}.` });
@@ -209,7 +209,7 @@ export class LinkSession implements FrameChannelListener {
         return;
       case frameType.refuse:
         // This side adopted the connection after the peer had already abandoned it.
-        this.broke({ kind: 'lost', message: decodeReason(payload) });
+        this.broke({ kind: 'lost', message: decodeReasonText(payload) });
         return;
       default:
         this.broke({
@@ -227,7 +227,7 @@ export class LinkSession implements FrameChannelListener {
     else {
       const { length } = payload;
       this.#countServed(1, length);
-      const reply = new ServedRequest((response) => this.#respond(id, length, response));
+      const reply = new ServedLinkRequest((response) => this.#respond(id, length, response));
       listener.request(link, kind, payload, reply);
     }
   }
@@ -247,7 +247,7 @@ export class LinkSession implements FrameChannelListener {
   }
 
   #reject(id: number, reason: string): void {
-    this.#put(frameType.rejection, 0, id, encodeReason(reason));
+    this.#put(frameType.rejection, 0, id, encodeReasonText(reason));
   }
 
   /** A response to a request that is no longer pending is ignored. */

@@ -7,20 +7,20 @@ export interface StreamOwner {
   readonly link: Link;
   readonly payloadBytesMax: number;
   /** Called when the stream has data or its end to send. */
-  ready(stream: OpenStream): void;
+  ready(stream: LinkStreamEnd): void;
   grant(id: number, byteCount: number): void;
   reset(id: number, reason: string): void;
   /** Called when the stream has finished, before its `closed` callback. */
-  over(stream: OpenStream): void;
+  over(stream: LinkStreamEnd): void;
   /** Defers the stream's `closed` callback, because its user is in the middle of a call. */
-  closeLater(stream: OpenStream, reason: string): void;
+  closeLater(stream: LinkStreamEnd, reason: string): void;
 }
 
 /**
  * One end of a stream. Invariants: `closed` is the last call to its handlers, and is made once; on the
  * accepting side, no callback is made before the handlers are set.
  */
-export class OpenStream implements LinkStream {
+export class LinkStreamEnd implements LinkStream {
   readonly link: Link;
   readonly id: number;
   readonly flow: StreamFlowControl;

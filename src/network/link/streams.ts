@@ -4,9 +4,9 @@ import { StreamFlowControl } from './core/flow.ts';
 import type { PeerIdentity } from './core/handshake-events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { Link, LinkListener, LinkStream, StreamHandlers } from './link.ts';
-import { decodeReason, encodeReason } from './reason.ts';
-import { OpenStream, type StreamOwner } from './stream.ts';
-import { frameType, headerBytes, readU32, writeU32 } from './wire.ts';
+import { decodeReasonText, encodeReasonText } from './reason.ts';
+import { LinkStreamEnd, type StreamOwner } from './stream.ts';
+import { frameHeaderBytes, frameType, readU32, writeU32 } from './wire.ts';
 
 export interface StreamMultiplexerOptions {
   readonly link: Link;
@@ -23,8 +23,8 @@ export class StreamMultiplexer implements StreamOwner {
   readonly link: Link;
   readonly payloadBytesMax: number;
   readonly #options: StreamMultiplexerOptions;
-  readonly #streams = new Map<number, OpenStream>();
-  #ready: OpenStream[] = [];
+  readonly #streams = new Map<number, LinkStreamEnd>();
+  #ready: LinkStreamEnd[] = [];
   #closing: (() => void)[] = [];
   #opened = 0;
   #served = 0;
@@ -61,7 +61,7 @@ export class StreamMultiplexer implements StreamOwner {
       case frameType.credit:
         return stream.receivedCredit(readU32(payload, 0)) ? undefined : 'granted more than there is';
       default:
-        stream.broke(decodeReason(payload));
+        stream.broke(decodeReasonText(payload));
         return undefined;
     }
   }
@@ -75,7 +75,7 @@ export class StreamMultiplexer implements StreamOwner {
       if (stream === undefined) return false;
       stream.isReady = false;
       // Headers count too, so that the budget also bounds a run of one-byte frames.
-      roomBytes -= headerBytes + this.#send(stream);
+      roomBytes -= frameHeaderBytes + this.#send(stream);
     }
     return this.#ready.length > 0;
   }
@@ -87,7 +87,7 @@ export class StreamMultiplexer implements StreamOwner {
     this.#closeAll();
   }
 
-  ready(stream: OpenStream): void {
+  ready(stream: LinkStreamEnd): void {
     if (stream.isReady || stream.isOver || !(stream.flow.sendable || stream.endsNow)) return;
     stream.isReady = true;
     this.#ready.push(stream);
@@ -102,22 +102,22 @@ export class StreamMultiplexer implements StreamOwner {
   }
 
   reset(id: number, reason: string): void {
-    this.#options.channel.out.frame(frameType.streamReset, 0, id, encodeReason(reason));
+    this.#options.channel.out.frame(frameType.streamReset, 0, id, encodeReasonText(reason));
     this.#options.channel.touch();
   }
 
-  over(stream: OpenStream): void {
+  over(stream: LinkStreamEnd): void {
     if (!this.#streams.delete(stream.id)) return;
     if (this.#isOwn(stream.id)) this.#opened--;
     else this.#served--;
   }
 
-  closeLater(stream: OpenStream, reason: string): void {
+  closeLater(stream: LinkStreamEnd, reason: string): void {
     if (this.#closing.length === 0) this.#options.clock.setTimer(0, () => this.#closeAll());
     this.#closing.push(() => stream.handlers?.closed(reason));
   }
 
-  #send(stream: OpenStream): number {
+  #send(stream: LinkStreamEnd): number {
     const { limits, channel } = this.#options;
     let sentBytes = 0;
     if (stream.flow.sendable) {
@@ -149,9 +149,9 @@ export class StreamMultiplexer implements StreamOwner {
     return undefined;
   }
 
-  #add(id: number): OpenStream {
+  #add(id: number): LinkStreamEnd {
     const { peer, limits } = this.#options;
-    const stream = new OpenStream(
+    const stream = new LinkStreamEnd(
       this,
       id,
       new StreamFlowControl(peer.streamWindowBytes, limits.streamWindowBytes),

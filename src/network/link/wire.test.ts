@@ -3,7 +3,7 @@ import { handshakeTranscript } from './core/transcript.ts';
 import { decodeHello, encodeHello, type HelloMessage } from './hello.ts';
 import { OutgoingFrameBuffer } from './outbox.ts';
 import { utf8Bytes } from './testing/process.ts';
-import { frameHeaderProblem, frameType, magic, versionMax } from './wire.ts';
+import { frameHeaderProblem, frameType, linkVersionMax, magic } from './wire.ts';
 
 /**
  * The bytes that other versions expect. Changing them without a new version, which the handshake can
@@ -62,7 +62,7 @@ const abc = new Uint8Array([97, 98, 99]);
 
 describe('the wire format', () => {
   it('encodes frames as the golden bytes of version 2', () => {
-    expect(versionMax).toBe(golden.version);
+    expect(linkVersionMax).toBe(golden.version);
     expect(hex(magic)).toBe(golden.magic);
     const { heartbeat, message, request, answer, rejection, close, credit, trace } = frameType;
     const { streamOpen, streamData, streamEnd, streamReset, refuse, adopt } = frameType;

@@ -5,15 +5,15 @@
  *
  * in network order; `length` is that of the payload. A field that a type does not use is zero. The magic,
  * this header and the hello never change; everything else may with the version the hellos agree on. The
- * golden bytes in wire.test.ts change together with `versionMax`.
+ * golden bytes in wire.test.ts change together with `linkVersionMax`.
  *
  * Version 2 has `trace`, which is not sent to peers that speak version 1.
  */
 export const magic: Uint8Array = new TextEncoder().encode('HOLDLNK1');
-export const headerBytes = 12;
+export const frameHeaderBytes = 12;
 
-export const versionMin = 1;
-export const versionMax = 2;
+export const linkVersionMin = 1;
+export const linkVersionMax = 2;
 /** The first version that supports `trace` frames. */
 export const versionWithTraces = 2;
 
@@ -102,7 +102,7 @@ export function frameHeaderProblem(
   return undefined;
 }
 
-export function writeHeader(
+export function writeFrameHeader(
   bytes: Uint8Array,
   at: number,
   type: number,

@@ -51,7 +51,7 @@ export const putBody = z.object({
   /** Numbers the puts of one incarnation, so that a reordered older put is ignored. */
   sequence: z.int().min(0).optional(),
 });
-export type PutBody = z.input<typeof putBody>;
+export type PutInstanceBody = z.input<typeof putBody>;
 
 /** @internal Formats a validation error: `port: Too small: expected number to be >=1`. */
 export function explain(error: z.ZodError): string {

@@ -38,7 +38,7 @@ export interface ProcessRow {
 }
 
 /** Whether a process runs, and so may respond to requests. */
-export const isRunning = ({ pid, host, state }: ProcessRow): boolean =>
+export const isProcessRowRunning = ({ pid, host, state }: ProcessRow): boolean =>
   pid !== null || (host !== undefined && state !== 'stopped');
 
 /** Returns a process's base URL, such as `http://127.0.0.1:8080`. */
@@ -80,13 +80,13 @@ export const processActions = [
 ] as const;
 export type ProcessAction = (typeof processActions)[number];
 
-export interface ActionRequest {
+export interface ControlActionRequest {
   readonly action: ProcessAction;
   /** Services or instances. */
   readonly names: readonly string[];
 }
 
-export interface ActionResult {
+export interface ControlActionResult {
   readonly instance: string;
   readonly ok: boolean;
   /** The result in one sentence. */
@@ -95,11 +95,11 @@ export interface ActionResult {
   readonly undo?: string | undefined;
 }
 
-export interface ActionResponse {
-  readonly results: readonly ActionResult[];
+export interface ControlActionResponse {
+  readonly results: readonly ControlActionResult[];
 }
 
-export interface DownResponse {
+export interface ShutdownResponse {
   readonly stopped: number;
   readonly tookMs: number;
 }

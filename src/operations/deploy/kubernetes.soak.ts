@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { RedisServer } from '../../network/registry/testing/index.ts';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
-import { ControlPlane } from './testing/control-plane.ts';
+import { KubernetesControlPlane } from './testing/control-plane.ts';
 import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
 import { ExampleClient, longWaitOptions } from './testing/visit.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Kubernetes objects
 type Item = any;
 
-const plane = new ControlPlane();
+const plane = new KubernetesControlPlane();
 const holdfast = (...args: string[]) =>
   runProgram(process.execPath, [holdfastBin, ...args], { cwd: repositoryRoot });
 const kubectl = (...args: string[]) => plane.kubectl(['-n', 'holdfast', ...args]);

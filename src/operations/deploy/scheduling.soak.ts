@@ -4,10 +4,10 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { resolveTopology } from '../topology/index.ts';
 import { podTemplate } from './kubernetes/pod.ts';
 import { planDeployment } from './plan.ts';
-import { ControlPlane } from './testing/control-plane.ts';
+import { KubernetesControlPlane } from './testing/control-plane.ts';
 import { longWaitOptions } from './testing/visit.ts';
 
-const plane = new ControlPlane();
+const plane = new KubernetesControlPlane();
 const create = (items) => plane.kubectl(['create', '-f-'], { apiVersion: 'v1', kind: 'List', items });
 const list = async (kind) => JSON.parse(await plane.kubectl(['get', kind, '-o=json'])).items;
 

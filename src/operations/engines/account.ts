@@ -14,7 +14,7 @@ export interface EngineAccount {
  * under /root, the programs only appear to be that user, in a user namespace. Throws `failed_precondition`
  * if that is not possible either.
  */
-export function chooseAccount(paths: readonly string[]): EngineAccount {
+export function chooseEngineAccount(paths: readonly string[]): EngineAccount {
   if (process.getuid?.() !== 0) return { prefix: [] };
   const id = (flag: string, name: string): number =>
     Number.parseInt(spawnSync('id', [flag, name], { encoding: 'utf8' }).stdout, 10);

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { EngineName } from '../topology/index.ts';
-import { nodeName, readLayout } from './layout.ts';
+import { nodeName, readEngineLayout } from './layout.ts';
 
 /** Returns the names of the running nodes that are in service in this role. */
 export async function nodesInRole(
@@ -8,7 +8,7 @@ export async function nodesInRole(
   engine: EngineName,
   role: 'primary' | 'replica',
 ): Promise<string[]> {
-  const layout = readLayout(dataFolder);
+  const layout = readEngineLayout(dataFolder);
   const roleAt = async (index: number): Promise<string | undefined> => {
     if (engine === 'redis') return (await import('./redis.ts')).redisRole(layout, index);
     const { postgresRoleOf } = await import('./postgres.ts');
@@ -32,7 +32,7 @@ export async function withPostgres<T>(
   work: (pool: Pool) => Promise<T>,
   database?: string,
 ): Promise<T> {
-  const layout = readLayout(dataFolder);
+  const layout = readEngineLayout(dataFolder);
   const index = layout.postgres.findIndex((_, each) => nodeName('postgres', each) === name);
   const pool = (await import('./postgres.ts')).connectToPostgresNode(layout, index, database);
   try {

@@ -29,7 +29,7 @@ const layoutFile = (dataFolder: string): string => join(enginesFolder(dataFolder
 export const nodeName = (engine: NodeKind, index: number): string => `${engine}-${index + 1}`;
 
 /** Throws `failed_precondition` if the file is missing or damaged. */
-export function readLayout(dataFolder: string): EngineLayout {
+export function readEngineLayout(dataFolder: string): EngineLayout {
   const file = layoutFile(dataFolder);
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
@@ -40,11 +40,14 @@ export function readLayout(dataFolder: string): EngineLayout {
 }
 
 /** Reads the layout, or makes one on the first start. `reserved` are the topology's own ports. */
-export async function openLayout(dataFolder: string, reserved: readonly number[]): Promise<EngineLayout> {
+export async function openEngineLayout(
+  dataFolder: string,
+  reserved: readonly number[],
+): Promise<EngineLayout> {
   const folder = enginesFolder(dataFolder);
   const file = layoutFile(dataFolder);
   const hasData = (engine: EngineName): boolean => existsSync(join(folder, nodeName(engine, 0)));
-  if (existsSync(file) || hasData('postgres') || hasData('redis')) return readLayout(dataFolder);
+  if (existsSync(file) || hasData('postgres') || hasData('redis')) return readEngineLayout(dataFolder);
   const password = randomBytes(24).toString('hex');
   const etcd = [{ port: await nodePort(reserved), peer: await nodePort(reserved) }];
   const layout: EngineLayout = { version: 1, password, etcd, postgres: [], redis: [] };

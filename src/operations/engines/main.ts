@@ -6,7 +6,7 @@ import { constants } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { must } from '../../foundation/std/index.ts';
-import { enginesFolder, nodeName, readLayout } from './layout.ts';
+import { enginesFolder, nodeName, readEngineLayout } from './layout.ts';
 import { limits } from './limits.ts';
 import type { NodeRunnerConfig } from './node.ts';
 
@@ -19,7 +19,7 @@ const kinds = {
   redis: async () => (await import('./redis.ts')).redisNode,
 };
 const describe = await kinds[order.engine]();
-const node = await describe(order, readLayout(order.dataFolder), folder);
+const node = await describe(order, readEngineLayout(order.dataFolder), folder);
 
 mkdirSync(folder, { recursive: true, mode: 0o700 });
 for (const name of Object.keys(node.files)) rmSync(join(folder, name), { force: true });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { fillPlaceholders, resolveTopology } from '../topology/index.ts';
 import { beginBootstrap, endBootstrap } from './bootstrap.ts';
-import { openLayout } from './layout.ts';
+import { openEngineLayout } from './layout.ts';
 import { planEngines } from './plan.ts';
 
 let folder: string;
@@ -37,13 +37,13 @@ it('fills engine placeholders, or omits their variables without engines', () => 
 });
 
 it('keeps the ports and password across starts, and rejects a corrupt layout', async () => {
-  expect(await openLayout(folder, [])).toEqual(await openLayout(folder, []));
+  expect(await openEngineLayout(folder, [])).toEqual(await openEngineLayout(folder, []));
   writeFileSync(join(folder, 'engines', 'layout.json'), '{');
-  await expect(openLayout(folder, [])).rejects.toThrow('is missing or damaged');
+  await expect(openEngineLayout(folder, [])).rejects.toThrow('is missing or damaged');
 });
 
 it('discards an interrupted bootstrap, but never a cluster that was in service', async () => {
-  await openLayout(folder, []);
+  await openEngineLayout(folder, []);
   const node = join(folder, 'engines', 'postgres-2');
   beginBootstrap(folder);
   mkdirSync(node);

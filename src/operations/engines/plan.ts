@@ -1,11 +1,11 @@
 import { chmodSync } from 'node:fs';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { type EngineName, engineNames, type ProcessSpec, usesEngine } from '../topology/index.ts';
-import { chooseAccount } from './account.ts';
+import { chooseEngineAccount } from './account.ts';
 import { beginBootstrap } from './bootstrap.ts';
-import { enginesFolder, engineUrl, type NodeKind, nodeName, openLayout } from './layout.ts';
+import { enginesFolder, engineUrl, type NodeKind, nodeName, openEngineLayout } from './layout.ts';
 import type { NodeRunnerConfig } from './node.ts';
-import { findPrograms } from './programs.ts';
+import { findEnginePrograms } from './programs.ts';
 
 export interface EnginePlan {
   /** One process for each node. */
@@ -38,11 +38,14 @@ export async function planEngines(
     const text = `--engines needs the name ${clash.service}: give the service another name.`;
     throw new HoldfastError('failed_precondition', text);
   }
-  const programs = findPrograms(engines, path);
+  const programs = findEnginePrograms(engines, path);
   const reserved = processes.map(({ port }) => port);
-  const layout = await openLayout(dataFolder, reserved);
+  const layout = await openEngineLayout(dataFolder, reserved);
   chmodSync(enginesFolder(dataFolder), 0o755);
-  const account = chooseAccount([enginesFolder(dataFolder), ...Object.values(programs).filter(Boolean)]);
+  const account = chooseEngineAccount([
+    enginesFolder(dataFolder),
+    ...Object.values(programs).filter(Boolean),
+  ]);
   if (engines.includes('postgres')) beginBootstrap(dataFolder);
   const nodes = kinds.flatMap((engine) => layout[engine].map((ports, index) => ({ engine, index, ports })));
   const databases = usersOf('postgres');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { chooseAccount, type EngineAccount } from './account.ts';
+import { chooseEngineAccount, type EngineAccount } from './account.ts';
 import { findProgram } from './programs.ts';
 
 /** A throwaway server that listens only on a Unix socket in a folder of its own. */
@@ -45,7 +45,7 @@ export async function startPrivatePostgres(): Promise<PrivateServer | undefined>
 
   const folder = makeFolder('postgres');
   try {
-    const account = chooseAccount([initdb, dirname(folder)]);
+    const account = chooseEngineAccount([initdb, dirname(folder)]);
     if (account.owner !== undefined) chownSync(folder, account.owner.uid, account.owner.gid);
 
     const locale = process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8';

@@ -13,7 +13,7 @@ export interface EnginePrograms {
 }
 
 /** Finds the programs of these engines. Throws one `failed_precondition` that names all that are missing. */
-export function findPrograms(engines: readonly EngineName[], path: string): EnginePrograms {
+export function findEnginePrograms(engines: readonly EngineName[], path: string): EnginePrograms {
   if (process.platform === 'win32') {
     throw new HoldfastError('failed_precondition', '--engines does not run on Windows. Use WSL.');
   }

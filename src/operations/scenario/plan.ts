@@ -5,13 +5,13 @@ import type { Api } from '../../application/api/index.ts';
 import type { ServiceDefinition } from '../../application/service/index.ts';
 import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
 import {
-  type Plan,
-  type Program,
-  readCalls,
+  readCallFiles,
+  type SimulatedProgram,
+  type SimulationPlan,
   simulatedDatabaseUrl,
   simulateLimits,
 } from '../../verification/simulate/index.ts';
-import { Modules, readExports } from '../../verification/virtual-node/index.ts';
+import { readExports, ThreadModuleLoader } from '../../verification/virtual-node/index.ts';
 import {
   environmentOf,
   fillPlaceholders,
@@ -83,7 +83,7 @@ export async function planSimulation(
   options: PlanOptions,
   dataFolder: string,
   adapt = (topology: Topology): Topology => topology,
-): Promise<Plan> {
+): Promise<SimulationPlan> {
   const { config, without = [] } = options;
   checkPrograms(options.programs ?? {});
   const file =
@@ -135,7 +135,8 @@ export async function planSimulation(
     return standaloneProgram(start, { ...spec, env, servicePort, dataFolder });
   });
 
-  const firstOf = (name: string): Program => programs.find(({ service }) => service === name) as Program;
+  const firstOf = (name: string): SimulatedProgram =>
+    programs.find(({ service }) => service === name) as SimulatedProgram;
   const apis = apisOf(topology).filter(({ name }) => !without.includes(name));
   return {
     programs,
@@ -144,17 +145,17 @@ export async function planSimulation(
     apis,
     routed: routedServices({ ...topology, processes: specs }),
     schemas: [...starts].flatMap(([name, start]) => schemaSourcesOf(start, firstOf(name))),
-    calls: await readCalls([...starts].flatMap(([name, start]) => requestSourceFilesOf(name, start))),
+    calls: await readCallFiles([...starts].flatMap(([name, start]) => requestSourceFilesOf(name, start))),
     startServer,
   };
 }
 
-const startServer: Plan['startServer'] = async (kind) => {
+const startServer: SimulationPlan['startServer'] = async (kind) => {
   const { startPrivatePostgres, startPrivateRedis } = await import('../engines/index.ts');
   return kind === 'postgres' ? startPrivatePostgres() : startPrivateRedis();
 };
 
-function serviceProgram(spec: Spec, settings: LaunchSettings, options: PlanOptions): Program {
+function serviceProgram(spec: Spec, settings: LaunchSettings, options: PlanOptions): SimulatedProgram {
   const { service, instance, port, args, program, define } = spec;
   const env = {
     ...environmentOf(spec, settings),
@@ -173,8 +174,10 @@ function serviceProgram(spec: Spec, settings: LaunchSettings, options: PlanOptio
     }),
     HOLDFAST_SERVICE: service,
   };
-  const main: Program['main'] = async (directory) =>
-    define ? directory.start(await define()) : new Modules().load(spec.main.href, { isMain: true });
+  const main: SimulatedProgram['main'] = async (directory) =>
+    define
+      ? directory.start(await define())
+      : new ThreadModuleLoader().load(spec.main.href, { isMain: true });
   return { service, instance, port, args, env, main };
 }
 
@@ -260,7 +263,7 @@ async function ofServices({
     if (isPath && typeof name !== 'string')
       refuse(`${given} exports no service. Write: export default implement(...)`);
     const define = async (): Promise<ServiceDefinition> =>
-      isPath ? ((await new Modules().load(url.href)).default as ServiceDefinition) : given;
+      isPath ? ((await new ThreadModuleLoader().load(url.href)).default as ServiceDefinition) : given;
     specs.push({
       role: 'service',
       service: name,

@@ -7,10 +7,10 @@ import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type CallFile,
   nodeCommandsOf,
-  type Program,
   type SchemaSource,
+  type SimulatedProgram,
 } from '../../verification/simulate/index.ts';
-import { type Environment, Modules } from '../../verification/virtual-node/index.ts';
+import { type Environment, ThreadModuleLoader } from '../../verification/virtual-node/index.ts';
 
 /** A Node program that knows nothing of Holdfast. Paths are relative to `cwd`. */
 export interface ProgramOptions {
@@ -125,12 +125,13 @@ function environmentFor(name: string, start: NodeCommand, given: Environment): E
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== undefined));
 }
 
-export interface ProgramPlacement extends Pick<Program, 'service' | 'instance' | 'port' | 'env' | 'args'> {
+export interface ProgramPlacement
+  extends Pick<SimulatedProgram, 'service' | 'instance' | 'port' | 'env' | 'args'> {
   readonly servicePort: number;
   readonly dataFolder: string;
 }
 
-export function standaloneProgram(start: NodeCommand, placement: ProgramPlacement): Program {
+export function standaloneProgram(start: NodeCommand, placement: ProgramPlacement): SimulatedProgram {
   const { service, instance, port, servicePort, dataFolder } = placement;
   const mainFile = mainFileOf(service, start);
   const workingFolder = pathIn(start, '.');
@@ -150,7 +151,7 @@ export function standaloneProgram(start: NodeCommand, placement: ProgramPlacemen
       database: start.database ?? service,
     },
     async main() {
-      const modules = new Modules();
+      const modules = new ThreadModuleLoader();
       for (const [how, specifier] of start.preloads ?? []) {
         await modules.preload(how, specifier, join(workingFolder, 'package.json'));
       }
@@ -166,7 +167,7 @@ export function requestSourceFilesOf(service: string, start: NodeCommand): CallF
   });
 }
 
-export function schemaSourcesOf(start: NodeCommand, { service, env }: Program): SchemaSource[] {
+export function schemaSourcesOf(start: NodeCommand, { service, env }: SimulatedProgram): SchemaSource[] {
   const { migrate: command, schema, database = service } = start;
   if (command === undefined && schema === undefined) return [];
   const sqlFile = schema === undefined ? undefined : pathIn(start, schema);

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { Plan } from '../../verification/simulate/index.ts';
+import type { SimulationPlan } from '../../verification/simulate/index.ts';
 import { loadTopology, type ProcessSpec, type Topology } from '../topology/index.ts';
 import { planSimulation } from './plan.ts';
 
@@ -12,7 +12,7 @@ export async function rolloutPlanOf(
   options: Parameters<typeof planSimulation>[0],
   dataFolder: string,
   olderConfig: string,
-): Promise<Plan> {
+): Promise<SimulationPlan> {
   const older = await olderServices(olderConfig, options.systems);
   const predecessorOf = (spec: ProcessSpec): ProcessSpec | undefined =>
     isHoldfastService(spec) ? older.find(({ service }) => service === spec.service) : undefined;

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   describeFailures,
-  failuresOf,
+  failingFindingsOf,
   faultKinds,
   simulateLimits as limits,
-  type Replayed,
+  type ReplayTarget,
   type Scenario,
+  SeedResultTally,
   type SimulateSummary,
   Simulation,
   SimulationFailure,
-  Tally,
-  virtualize,
+  virtualizeNodeAndPlatform,
 } from '../../verification/simulate/index.ts';
 import { planSimulation, type SystemOptions } from './plan.ts';
 import { rolloutPlanOf } from './rollout-plan.ts';
@@ -49,13 +49,13 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   checkNumber('seeds', seeds, (explore ?? !options.invariant) ? 0 : 1, 2 ** 31);
   if (!(budgetMs > 0)) refuse(`budgetMs must be a positive number, not ${budgetMs}.`);
 
-  const tally = new Tally();
+  const tally = new SeedResultTally();
   const startMs = performance.now();
   const hasUsed = (share: number): boolean => performance.now() - startMs > share * budgetMs;
   await withSimulation(options, describeReplay, async (simulation) => {
     const isOutOfTime = (): boolean => hasUsed(limits.explorationShare);
     const exploration = await simulation.explore({ seed: first, explore, replay, isOutOfTime });
-    const [failure] = failuresOf(exploration);
+    const [failure] = failingFindingsOf(exploration);
     if (exploration && failure)
       throw new SimulationFailure(
         first,
@@ -78,7 +78,7 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   return summary;
 }
 
-function describeReplay({ seed, finding, exploresByDefault }: Replayed): string {
+function describeReplay({ seed, finding, exploresByDefault }: ReplayTarget): string {
   const onlySeed = `seeds: 1, seed: ${seed}${exploresByDefault ? ', explore: false' : ''}`;
   const fields = finding === undefined ? onlySeed : `seed: ${seed}, replay: '${finding}'`;
   return `Replay it with simulate({ ...options, ${fields} }).`;
@@ -90,14 +90,14 @@ function describeReplay({ seed, finding, exploresByDefault }: Replayed): string 
  */
 export async function withSimulation<Result>(
   options: SimulateOptions<Result> & { readonly olderConfig?: string | undefined },
-  replay: (replayed: Replayed) => string,
+  replay: (replayed: ReplayTarget) => string,
   use: (simulation: Simulation) => Promise<void>,
 ): Promise<void> {
   check(options);
   const { postgres, olderConfig, reportFolder = join('.holdfast', 'simulations') } = options;
   // Prefer a folder in memory, because the simulation's files need not be durable.
   const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'holdfast-simulation-'));
-  const virtualized = virtualize();
+  const virtualized = virtualizeNodeAndPlatform();
   let simulation: Simulation | undefined;
   try {
     const dataFolder = join(folder, 'run');

@@ -3,7 +3,7 @@ import type { Config, Service, ServiceNameOf, ServiceOverride, System } from './
 import { withContractRoutes } from './contracts.ts';
 import type { Clients, DrillContext, SystemDrill } from './drill.ts';
 import type { Route } from './gateway.ts';
-import type { DataPath } from './problem.ts';
+import type { ConfigPath } from './problem.ts';
 
 /** A service that runs the default export of a file, made with `defineService`. */
 export interface ModuleService extends ServiceOverride, Pick<Service, 'api'> {
@@ -92,11 +92,11 @@ const runners = {
 export interface ExpandedConfig {
   readonly config: Config;
   /** Maps a path in the expanded config to the path that the user wrote. */
-  writtenPath(path: DataPath): DataPath;
+  writtenPath(path: ConfigPath): ConfigPath;
 }
 
 /** Turns the services that a config lists directly into one more system, called `app`. */
-export function expandApp(written: AnyConfig): ExpandedConfig {
+export function expandAppConfig(written: AnyConfig): ExpandedConfig {
   const { config, writtenPath } = withApp(written);
   const systems = config.systems.map(withContractRoutes);
   return {

@@ -1,5 +1,5 @@
 import type { Api, Operation } from '../../application/api/index.ts';
-import { choicesOf, jsonSchemaOf } from '../../application/api/schemas/index.ts';
+import { jsonSchemaOf, schemaAlternativesOf } from '../../application/api/schemas/index.ts';
 import type { Schema } from '../../foundation/schema/index.ts';
 import type { Route } from './gateway.ts';
 
@@ -34,7 +34,9 @@ export function contractHeaders(
 function fieldNames(schema: Schema | undefined): string[] {
   try {
     const root = (schema && jsonSchemaOf(schema, 'input')) ?? {};
-    const names = choicesOf(root, root).flatMap(({ properties = {} }) => Object.keys(properties));
+    const names = schemaAlternativesOf(root, root).flatMap(({ properties = {} }) =>
+      Object.keys(properties),
+    );
     return names.filter((name) => /^[\w!#$%&'*+.^`|~-]+$/.test(name));
   } catch {
     // The schema cannot be converted to JSON Schema, so the route's `cors` has to list its headers

@@ -6,15 +6,15 @@ import type { Problem } from './problem.ts';
 import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
 import {
   booleanSchema,
+  boundedNumberSchema,
+  enumSchema,
   listSchema,
-  numberUpTo,
   objectSchema,
-  oneOf,
   recordSchema,
   schemaFromPredicate,
-  textMatching,
+  textPatternSchema,
   validationProblems,
-  wholeNumber,
+  wholeNumberSchema,
 } from './shape.ts';
 
 /** The schema of the gateway's config. Checks that span several keys are in route-problems.ts. */
@@ -23,22 +23,22 @@ import {
 const may = <T>(meaning: string, schema: z.ZodType<T>) => schema.optional().meta({ description: meaning });
 
 const segment = '(?!\\.\\.?(?:/|$))[\\w.~@+=,$!-]+';
-const prefix = textMatching(
+const prefix = textPatternSchema(
   'a path such as "/echo-a", without an end slash',
   new RegExp(`^/(?:${segment}(?:/${segment})*)?$`),
 );
-const template = textMatching(
+const template = textPatternSchema(
   'a path such as "/users/:id/orders"',
   new RegExp(`^(?:/|(?:/(?::[A-Za-z]\\w*|${segment}))+)$`),
 );
-const text = textMatching('a text', /^[^\0\r\n]+$/);
-const headerName = textMatching('the name of a header', /^[\w!#$%&'*+.^`|~-]+$/);
-const method = textMatching(
+const text = textPatternSchema('a text', /^[^\0\r\n]+$/);
+const headerName = textPatternSchema('the name of a header', /^[\w!#$%&'*+.^`|~-]+$/);
+const method = textPatternSchema(
   'a method in capitals, but CONNECT and TRACE',
   /^(?!CONNECT$|TRACE$)[A-Z][A-Z-]*$/,
 );
-const timeout = numberUpTo(limits.timeoutMsMax, 'milliseconds');
-const attempts = wholeNumber(1, limits.attemptsMax);
+const timeout = boundedNumberSchema(limits.timeoutMsMax, 'milliseconds');
+const attempts = wholeNumberSchema(1, limits.attemptsMax);
 
 /**
  * Returns a schema for either a keyword, such as `'user'`, or an object with one string field, such as
@@ -61,10 +61,10 @@ function wordOr<T>(words: readonly string[], keys: readonly string[]): z.ZodType
 }
 
 const rateLimit = objectSchema('a limit { perS, burst } or false', {
-  perS: numberUpTo(limits.rateMax, 'requests a second').meta({
+  perS: boundedNumberSchema(limits.rateMax, 'requests a second').meta({
     description: 'requests a second in the long run',
   }),
-  burst: may('how many may come at once; as many as perS by default', wholeNumber(1, limits.rateMax)),
+  burst: may('how many may come at once; as many as perS by default', wholeNumberSchema(1, limits.rateMax)),
   by: may(
     'who shares one limit; user by default, else the address',
     wordOr(['address', 'user'], ['header']),
@@ -92,22 +92,25 @@ const cors = objectSchema('an object { origins } or false', {
     listSchema('headers', headerName, limits.listLengthMax),
   ),
   credentials: may('whether cookies go along', booleanSchema),
-  maxAgeS: may('how long a browser may remember this; 600 by default', wholeNumber(0, 86_400)),
+  maxAgeS: may('how long a browser may remember this; 600 by default', wholeNumberSchema(0, 86_400)),
 });
 
 const terms = {
-  auth: may('whether a request needs a token; none by default', oneOf('none', 'optional', 'required')),
+  auth: may('whether a request needs a token; none by default', enumSchema('none', 'optional', 'required')),
   timeoutMs: may('for a whole request, attempts included', timeout),
   attemptTimeoutMs: may('until an attempt has begun to respond', timeout),
   attemptsMax: may('1 for none but the first', attempts),
   rateLimit: may('requests of one client; false for any number', rateLimit.or(z.literal(false))),
-  bodyBytesMax: may('bytes that a request may bring', wholeNumber(0, Number.MAX_SAFE_INTEGER)),
+  bodyBytesMax: may('bytes that a request may bring', wholeNumberSchema(0, Number.MAX_SAFE_INTEGER)),
   errors: may(
     'the form of the own errors: {"error":{"code","message","requestId"}} or {"detail"}',
-    oneOf('envelope', 'detail'),
+    enumSchema('envelope', 'detail'),
   ),
   cors: may('which pages of other origins may use it', cors.or(z.literal(false))),
-  priority: may('who is refused first when there is no capacity', oneOf('critical', 'normal', 'sheddable')),
+  priority: may(
+    'who is refused first when there is no capacity',
+    enumSchema('critical', 'normal', 'sheddable'),
+  ),
   rewriteLocation: may(
     'false: Location, Content-Location and Refresh are passed on unchanged',
     booleanSchema,
@@ -132,7 +135,7 @@ export const routeSchema = objectSchema('a route { prefix, service }', {
   service: may('the name of the service it leads to', text),
   transaction: may(
     'in place of a service, a module that exports a transaction route',
-    textMatching('a module such as "./checkout.ts"', /^[^\0\r\n]+\.[cm]?[jt]s$/),
+    textPatternSchema('a module such as "./checkout.ts"', /^[^\0\r\n]+\.[cm]?[jt]s$/),
   ),
   methods: may(
     'only these; GET allows HEAD too',
@@ -168,7 +171,7 @@ export const routeSchema = objectSchema('a route { prefix, service }', {
 
 const fetchKinds = 'default|script|style|img|font|media|manifest|connect|frame|child|worker|object';
 const otherDirectives = 'base-uri|form-action|frame-ancestors|report-uri|upgrade-insecure-requests';
-const directive = textMatching(
+const directive = textPatternSchema(
   'a directive such as "script-src"',
   new RegExp(`^(?:(?:${fetchKinds})-src|(?:script|style)-src-(?:elem|attr)|${otherDirectives})$`),
 );
@@ -176,7 +179,7 @@ const directive = textMatching(
  * One source of a Content Security Policy. A keyword without its quotes is refused, because it would name a
  * host.
  */
-const source = textMatching(
+const source = textPatternSchema(
   `one source, such as "https://js.stripe.com", "blob:" or "'self'" with its quotes`,
   /^(?!(self|none|(wasm-)?unsafe-\w+|strict-dynamic)$)[!-+\--:<-~]+$/,
 );
@@ -197,26 +200,26 @@ export const pagesSchema = listSchema(
 const policy = objectSchema('an object of settings', {
   balance: may(
     'how an instance is chosen; round-robin by default',
-    oneOf('p2c', 'round-robin', 'least-in-flight', 'ring-hash'),
+    enumSchema('p2c', 'round-robin', 'least-in-flight', 'ring-hash'),
   ),
-  inFlightMax: may('requests in flight at one instance', wholeNumber(1, limits.inFlightMax)),
+  inFlightMax: may('requests in flight at one instance', wholeNumberSchema(1, limits.inFlightMax)),
   queueLengthMax: may(
     'requests that wait for an instance with capacity',
-    wholeNumber(0, limits.queueLengthMax),
+    wholeNumberSchema(0, limits.queueLengthMax),
   ),
   attemptTimeoutMs: may('until an attempt has begun to respond', timeout),
   attemptsMax: may('1 for none but the first', attempts),
   eject: may('false: no instance is ever ejected', booleanSchema),
   ejectAfterFailures: may(
     'consecutive failures that eject an instance, even if its peers fail alike',
-    wholeNumber(1, limits.ejectAfterFailuresMax),
+    wholeNumberSchema(1, limits.ejectAfterFailuresMax),
   ),
   hedge: may('calls a second instance when the first is slow', booleanSchema),
   idempotent: may(
     'routes of the service whose requests may be sent twice',
     listSchema(
       'routes',
-      textMatching('a route such as "POST /orders/:id"', /^[A-Z]+ \/[^\s?#]*$/),
+      textPatternSchema('a route such as "POST /orders/:id"', /^[A-Z]+ \/[^\s?#]*$/),
       limits.routesMax,
     ),
   ),
@@ -229,7 +232,7 @@ const policy = objectSchema('an object of settings', {
   label: may('what errors and log lines call it', text),
   loadAlertPerS: may(
     'an instance with more requests a second is logged; false for none',
-    wholeNumber(1, limits.loadAlertPerSMax).or(z.literal(false)),
+    wholeNumberSchema(1, limits.loadAlertPerSMax).or(z.literal(false)),
   ),
   adaptiveLimit: may('finds out how many requests the service can take at once', booleanSchema),
 });
@@ -237,7 +240,7 @@ const policy = objectSchema('an object of settings', {
 const issuer = objectSchema('an object { jwksUrl } or { service }', {
   jwksUrl: may(
     'where the public keys of the issuer are',
-    textMatching('an address such as "https://login.example/jwks.json"', /^https?:\/\/[^\s/]+\/\S*$/),
+    textPatternSchema('an address such as "https://login.example/jwks.json"', /^https?:\/\/[^\s/]+\/\S*$/),
   ),
   service: may('a service that publishes its keys at /.well-known/jwks.json', text),
   issuer: may('what the claim iss must be', text),

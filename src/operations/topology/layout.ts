@@ -2,14 +2,14 @@ import { must } from '../../foundation/std/index.ts';
 import type { PlannedService } from './app.ts';
 import type { Config, ServiceOverride } from './config.ts';
 import { defaultPorts, limits } from './limits.ts';
-import type { DataPath, Problem } from './problem.ts';
+import type { ConfigPath, Problem } from './problem.ts';
 import type { ProcessSpec } from './topology.ts';
 
 /** The layout of one service or server: its processes, and where its ports were configured. */
 export interface ServiceLayout {
   readonly system: string | undefined;
   readonly specs: readonly ProcessSpec[];
-  readonly portsFrom: DataPath;
+  readonly portsFrom: ConfigPath;
   readonly problem?: Problem;
 }
 
@@ -41,15 +41,15 @@ export function layOutServices(config: Config): ServiceLayout[] {
   return laid;
 }
 
-function layOutService(name: string, base: PlannedService, override: ServiceOverride, path: DataPath) {
-  const mine: DataPath = ['services', name];
+function layOutService(name: string, base: PlannedService, override: ServiceOverride, path: ConfigPath) {
+  const mine: ConfigPath = ['services', name];
   const overridden = override.port !== undefined || override.ports !== undefined;
   const { port, ports } = overridden ? override : base;
-  const portsFrom: DataPath = [...(overridden ? mine : path), ports === undefined ? 'port' : 'ports'];
+  const portsFrom: ConfigPath = [...(overridden ? mine : path), ports === undefined ? 'port' : 'ports'];
   const countFrom = override.instances === undefined ? path : mine;
   const count = override.instances ?? base.instances ?? 1;
 
-  const refuse = (problemPath: DataPath, message: string) => ({
+  const refuse = (problemPath: ConfigPath, message: string) => ({
     specs: [],
     portsFrom,
     problem: { path: problemPath, message },
@@ -67,7 +67,7 @@ function layOutService(name: string, base: PlannedService, override: ServiceOver
   const { zone, zones } = zoned ? override : base;
   if (zones !== undefined && zones.length < count) {
     const message = `${name} has ${count} instances and ${zones.length} of the zones they need`;
-    const zonesFrom: DataPath = [...(zoned ? mine : path), 'zones'];
+    const zonesFrom: ConfigPath = [...(zoned ? mine : path), 'zones'];
     return refuse(override.instances === undefined ? zonesFrom : [...countFrom, 'instances'], message);
   }
 

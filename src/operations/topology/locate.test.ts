@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { locateInSource } from './locate.ts';
-import type { DataPath } from './problem.ts';
+import type { ConfigPath } from './problem.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -18,7 +18,7 @@ const write = (name: string, lines: readonly string[]): string => {
 };
 
 /** Formats a location as `file:line:column path`. */
-const place = (file: string, path: DataPath, atKey = false): string => {
+const place = (file: string, path: ConfigPath, atKey = false): string => {
   const found = locateInSource(file, path, atKey);
   const at = found.position === undefined ? '' : `:${found.position.line}:${found.position.column}`;
   return `${found.file.slice(folder.length + 1)}${at} ${found.path.join('.')}`;
@@ -49,7 +49,7 @@ describe('locate', () => {
     "export const other = { name: 'other', services: {} };",
   ];
 
-  it.each<[string, DataPath, boolean, string]>([
+  it.each<[string, ConfigPath, boolean, string]>([
     [
       'a value',
       ['services', 'echo-a', 'instances'],

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { AnyNode, ImportDeclaration, Property } from 'acorn';
 import { findSource } from '../../foundation/typescript/index.ts';
 import { limits } from './limits.ts';
-import type { DataPath } from './problem.ts';
+import type { ConfigPath } from './problem.ts';
 import { readSource, type SourceFile, type SourcePosition, startPositionOf } from './syntax-tree.ts';
 
 /**
@@ -16,10 +16,10 @@ export interface SourceLocator {
   /** Undefined if no part of the path was found, so that only the file is known. */
   readonly position?: SourcePosition | undefined;
   /** The path within `file`. Following an import removes the part of the path that led to it. */
-  readonly path: DataPath;
+  readonly path: ConfigPath;
 }
 
-export function locateInSource(file: string, path: DataPath, atKey = false): SourceLocator {
+export function locateInSource(file: string, path: ConfigPath, atKey = false): SourceLocator {
   let spot = defaultExport(readSource(file));
   if (spot === undefined) return { file, path };
   const resolver = new Resolver();

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
-import { booleanSchema, objectSchema, schemaFromPredicate, textMatching } from './shape.ts';
+import { booleanSchema, objectSchema, schemaFromPredicate, textPatternSchema } from './shape.ts';
 
 /** Paths of PEM files, relative to the config. They are reloaded when they change. */
 export interface CertificatePaths {
@@ -33,7 +33,7 @@ export interface NetworkConfig extends ClusterNetwork {
 const host = schemaFromPredicate<string>('an IP address such as "0.0.0.0"', (value) => {
   return typeof value === 'string' && isIP(value) !== 0;
 }).optional();
-const path = textMatching('the path of a PEM file', /^[^\0\r\n]+$/);
+const path = textPatternSchema('the path of a PEM file', /^[^\0\r\n]+$/);
 
 export const gatewayNetworkShape = {
   host,

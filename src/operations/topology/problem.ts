@@ -1,7 +1,7 @@
 /** @internal Something wrong in a config, and where in its data. */
 export interface Problem {
   /** Keys from the config's root: `['services', 'echo-a', 'instances']`. */
-  readonly path: DataPath;
+  readonly path: ConfigPath;
   /** Points at the key rather than at its value. */
   readonly atKey?: boolean | undefined;
   /** True if the problem is in the requested systems, not in the config, and so has no source location. */
@@ -10,10 +10,10 @@ export interface Problem {
   readonly message: string;
 }
 
-export type DataPath = readonly (string | number)[];
+export type ConfigPath = readonly (string | number)[];
 
 /** @internal Formats a path, such as `systems[0].services.echo-a.port`. */
-export function pathText(path: DataPath): string {
+export function pathText(path: ConfigPath): string {
   let text = '';
   for (const key of path) {
     if (typeof key === 'number') text += `[${key}]`;

@@ -1,13 +1,13 @@
 import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
-import { type AnyConfig, expandApp } from './app.ts';
+import { type AnyConfig, expandAppConfig } from './app.ts';
 import type { Config } from './config.ts';
 import { apisOf } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
 import { layOutServices, portClashes } from './layout.ts';
-import { type DataPath, type Problem, pathText } from './problem.ts';
+import { type ConfigPath, type Problem, pathText } from './problem.ts';
 import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
-import { shapeProblems } from './schema.ts';
+import { configShapeProblems } from './schema.ts';
 import type { ResolvedSystem, Topology } from './topology.ts';
 
 /** @internal */
@@ -34,10 +34,10 @@ export function resolveTopology(config: AnyConfig, options: ResolveOptions = {})
 
 /** @internal Validates and resolves a value of unknown shape, and returns the problems as data. */
 export function checkTopology(value: unknown, options: ResolveOptions = {}): Resolution {
-  const problems = shapeProblems(value);
+  const problems = configShapeProblems(value);
   if (problems.length > 0) return { ok: false, problems };
   // The value itself is used, because zod's copy would lose the identity of functions and URLs.
-  const { config, writtenPath } = expandApp(value as AnyConfig);
+  const { config, writtenPath } = expandAppConfig(value as AnyConfig);
   const resolution = resolve(config, options);
   if (resolution.ok) return resolution;
   const written = resolution.problems.map((each) => ({ ...each, path: writtenPath(each.path) }));
@@ -111,7 +111,7 @@ function unknownChoices(config: Config, chosen: readonly string[]): Problem[] {
 function* nameProblems({ systems }: Config): Iterable<Problem> {
   const owners = new Map<string, string>();
   for (const [index, { name: system, services, commands = [], load }] of systems.entries()) {
-    const path: DataPath = ['systems', index];
+    const path: ConfigPath = ['systems', index];
     if (systems.findIndex(({ name }) => name === system) !== index)
       yield { path: [...path, 'name'], message: `two systems are called ${system}` };
     for (const [service, { api }] of Object.entries(services)) {
@@ -144,7 +144,7 @@ function referenceProblems(config: Config): Problem[] {
     services.length === 0 ? ' No system defines a service.' : ` There are: ${services.join(', ')}.`;
 
   const problems: Problem[] = [];
-  const refer = (name: string | undefined, path: DataPath, atKey?: boolean): void => {
+  const refer = (name: string | undefined, path: ConfigPath, atKey?: boolean): void => {
     if (name === undefined || services.includes(name)) return;
     problems.push({
       path,
@@ -185,7 +185,9 @@ function referenceProblems(config: Config): Problem[] {
 }
 
 /** The sources of gateway settings: the systems, then the config. */
-function gatewaySettings(config: Config): { readonly settings: GatewaySettings; readonly at: DataPath }[] {
+function gatewaySettings(
+  config: Config,
+): { readonly settings: GatewaySettings; readonly at: ConfigPath }[] {
   return [
     ...config.systems.map(({ gateway }, index) => ({
       settings: gateway ?? {},
@@ -220,7 +222,7 @@ function gatewayOf(config: Config, systems: Config['systems']): GatewayConfig {
 function gatewayRouteProblems(config: Config): Problem[] {
   const gateway = gatewayOf(config, config.systems);
   const places = config.systems.flatMap(({ routes = [] }, index) =>
-    routes.map((_, position): DataPath => ['systems', index, 'routes', position]),
+    routes.map((_, position): ConfigPath => ['systems', index, 'routes', position]),
   );
   const placed = gateway.routes.map((route, index) => ({ route, at: places[index] ?? [] }));
   const pages = config.systems.flatMap(({ pages = [] }, index) =>

@@ -1,11 +1,11 @@
 import type { GatewayConfig, Page, Route, TokenSource } from './gateway.ts';
-import type { DataPath, Problem } from './problem.ts';
+import type { ConfigPath, Problem } from './problem.ts';
 
 /** Finds conflicts between routes, and incompatible keys. */
 
 /** `at` is the path to each route in the config's data. A route must include the defaults of its system. */
 export function* routeProblems(
-  routes: readonly { readonly route: Route; readonly at: DataPath }[],
+  routes: readonly { readonly route: Route; readonly at: ConfigPath }[],
   gateway: GatewayConfig,
 ): Iterable<Problem> {
   const earlier = new Map<string, Route[]>();
@@ -32,7 +32,7 @@ export function* routeProblems(
 
 /** Finds pages whose path is already in use. */
 export function* pageProblems(
-  pages: readonly { readonly page: Page; readonly at: DataPath }[],
+  pages: readonly { readonly page: Page; readonly at: ConfigPath }[],
   routes: readonly Route[],
 ): Iterable<Problem> {
   const taken = new Map<string, string>();
@@ -48,7 +48,7 @@ export function* pageProblems(
 }
 
 /** `path` leads to the settings that contain `auth`. */
-export function authProblems(auth: TokenSource | undefined, path: DataPath): Problem[] {
+export function authProblems(auth: TokenSource | undefined, path: ConfigPath): Problem[] {
   if (auth === undefined) return [];
   const { service, jwksUrl, issuer, audience, authorizedParties } = auth as Readonly<
     Record<string, unknown>

@@ -17,10 +17,10 @@ import {
   objectSchema,
   recordSchema,
   schemaFromPredicate,
-  textMatching,
+  textPatternSchema,
   type ValidationIssue,
   validationProblems,
-  wholeNumber,
+  wholeNumberSchema,
 } from './shape.ts';
 
 /** The schema of a config, key by key. resolve.ts checks conflicts and references across keys. */
@@ -45,7 +45,7 @@ const systemName = schemaFromPredicate<string>(nameRule, isName).refine(
   },
 );
 
-const environmentName = textMatching('a variable name', /^[A-Za-z_]\w*$/).refine(
+const environmentName = textPatternSchema('a variable name', /^[A-Za-z_]\w*$/).refine(
   (name) => reservedEnvironment[name] === undefined,
   {
     error: ({ input }: ValidationIssue) =>
@@ -54,15 +54,15 @@ const environmentName = textMatching('a variable name', /^[A-Za-z_]\w*$/).refine
 );
 
 const isFunction = (value: unknown): boolean => typeof value === 'function';
-const text = textMatching('a text', /^[^\0]*$/);
-const line = textMatching('a text of one line', /^[^\0\r\n]+$/);
+const text = textPatternSchema('a text', /^[^\0]*$/);
+const line = textPatternSchema('a text of one line', /^[^\0\r\n]+$/);
 const numberFrom = (what: string, min: number, max: number) =>
   schemaFromPredicate<number>(
     `${what} from ${min} to ${max}`,
     (value) => typeof value === 'number' && value >= min && value <= max,
   );
-const port = wholeNumber(0, limits.portMax, ' (0 takes a free port)');
-const zone = textMatching(
+const port = wholeNumberSchema(0, limits.portMax, ' (0 takes a free port)');
+const zone = textPatternSchema(
   `a text of letters, digits and . _ -, at most ${limits.zoneLengthMax}`,
   new RegExp(`^[\\w.-]{1,${limits.zoneLengthMax}}$`),
 );
@@ -72,10 +72,10 @@ const file = schemaFromPredicate<URL>(
 );
 
 const deploy = objectSchema('an object such as { volumeGiB: 10 }', {
-  volumeGiB: wholeNumber(1, 65_536).optional(),
+  volumeGiB: wholeNumberSchema(1, 65_536).optional(),
   cpu: numberFrom('a number of cores', 0.001, 1_024).optional(),
-  memoryMiB: wholeNumber(16, 4_194_304).optional(),
-  instancesMax: wholeNumber(1, limits.instancesMax).optional(),
+  memoryMiB: wholeNumberSchema(16, 4_194_304).optional(),
+  instancesMax: wholeNumberSchema(1, limits.instancesMax).optional(),
   env: recordSchema('texts', environmentName, text).optional(),
   secrets: listSchema('variable names', environmentName, limits.listLengthMax).optional(),
 }).optional();
@@ -84,7 +84,7 @@ const runtime = {
   deploy,
   port: port.optional(),
   ports: listSchema('ports', port, limits.instancesMax).optional(),
-  instances: wholeNumber(1, limits.instancesMax).optional(),
+  instances: wholeNumberSchema(1, limits.instancesMax).optional(),
   weight: numberFrom('a number', 0, limits.weightMax).optional(),
   zone: zone.optional(),
   zones: listSchema('zones', zone, limits.instancesMax).optional(),
@@ -196,7 +196,7 @@ const moduleService = objectSchema('a service { module }', {
 });
 const commandService = objectSchema('a service { command }', {
   command: line,
-  health: textMatching('a path such as "/health"', /^\/[\x21-\x7e]*$/).optional(),
+  health: textPatternSchema('a path such as "/health"', /^\/[\x21-\x7e]*$/).optional(),
   watch: listSchema('globs', line, limits.listLengthMax).optional(),
   ...runtime,
 });
@@ -229,7 +229,7 @@ const config = objectSchema('an object made by defineConfig', {
 });
 
 /** Returns everything that is wrong with the shape of a config. */
-export function shapeProblems(value: unknown): Problem[] {
+export function configShapeProblems(value: unknown): Problem[] {
   const { services, routes, pages, drill, scenario, try: tries } = (value ?? {}) as AnyConfig;
   const entries = typeof services === 'object' && services !== null ? Object.entries(services) : [];
   const hasApp = entries.some(([, service]) => isAppService(service));

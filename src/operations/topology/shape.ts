@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { didYouMean } from '../../foundation/std/index.ts';
-import { type DataPath, describeValue, type Problem } from './problem.ts';
+import { type ConfigPath, describeValue, type Problem } from './problem.ts';
 
 /** Building blocks for config schemas: zod schemas with custom error messages and metadata for editors. */
 
@@ -28,14 +28,14 @@ export function schemaFromPredicate<T>(
   return schema.meta(json);
 }
 
-export function wholeNumber(min: number, max: number, remark = ''): z.ZodType<number> {
+export function wholeNumberSchema(min: number, max: number, remark = ''): z.ZodType<number> {
   const isIn = (value: unknown): boolean =>
     Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
   const json = { type: 'integer', minimum: min, maximum: max };
   return schemaFromPredicate(`a whole number from ${min} to ${max}${remark}`, isIn, json);
 }
 
-export function numberUpTo(max: number, what: string): z.ZodType<number> {
+export function boundedNumberSchema(max: number, what: string): z.ZodType<number> {
   const isIn = (value: unknown): boolean =>
     Number.isFinite(value) && (value as number) > 0 && (value as number) <= max;
   return schemaFromPredicate(`${what}, more than 0 and at most ${max}`, isIn, {
@@ -45,12 +45,12 @@ export function numberUpTo(max: number, what: string): z.ZodType<number> {
   });
 }
 
-export function textMatching(what: string, pattern: RegExp): z.ZodType<string> {
+export function textPatternSchema(what: string, pattern: RegExp): z.ZodType<string> {
   const test = (value: unknown): boolean => typeof value === 'string' && pattern.test(value);
   return schemaFromPredicate(what, test, { type: 'string', pattern: pattern.source });
 }
 
-export function oneOf<const T extends string>(...values: readonly T[]): z.ZodType<T> {
+export function enumSchema<const T extends string>(...values: readonly T[]): z.ZodType<T> {
   const known = values.map((value) => JSON.stringify(value)).join(', ');
   return schemaFromPredicate(`one of ${known}`, (value) => values.includes(value as T), { enum: values });
 }
@@ -95,11 +95,11 @@ export function recordSchema<T>(what: string, key: z.ZodType<string>, value: z.Z
 }
 
 /** Validates a value, and returns each issue as a sentence with its path. `path` leads to the value. */
-export function validationProblems(schema: z.ZodType, value: unknown, path: DataPath = []): Problem[] {
+export function validationProblems(schema: z.ZodType, value: unknown, path: ConfigPath = []): Problem[] {
   return schema.safeParse(value).error?.issues.flatMap((issue) => problemsOf(issue, path)) ?? [];
 }
 
-function problemsOf(issue: z.core.$ZodIssue, prefix: DataPath): Problem[] {
+function problemsOf(issue: z.core.$ZodIssue, prefix: ConfigPath): Problem[] {
   const path = [...prefix, ...issue.path.map((key) => (typeof key === 'number' ? key : String(key)))];
   if (issue.code === 'unrecognized_keys') {
     const messages = issue.message.split('\n');

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { currentKey } from '../../foundation/cluster-key/index.ts';
+import { currentClusterKey } from '../../foundation/cluster-key/index.ts';
 import type { Breakage } from '../../foundation/host/index.ts';
 import type { GatewayConfig } from './gateway.ts';
 import type { ProcessSpec } from './topology.ts';
@@ -44,7 +44,7 @@ export function environmentOf(
     // The collector exports no telemetry, because every request that delivers telemetry would produce more.
     ...(spec.role === 'collector' ? { [endpointName]: undefined } : {}),
     ...spec.env,
-    CLUSTER_KEY: currentKey(settings.clusterKey),
+    CLUSTER_KEY: currentClusterKey(settings.clusterKey),
     PORT: String(spec.port),
     HOST: settings.host,
     // A process on another address also listens on loopback, where `up`, the other commands and the console

@@ -3,12 +3,12 @@ import type { IncomingMessage } from 'node:http';
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { queueFullError, tooLargeError } from './errors.ts';
-import type { Forwarder } from './forward/forwarder.ts';
+import type { TelemetryForwarder } from './forward/forwarder.ts';
 import { limits } from './limits.ts';
 import { readBody } from './otlp/body.ts';
 import { type OtlpSignal, otlpSignals, type RawRequest } from './otlp/decode.ts';
 import type { RejectionReason } from './refusals.ts';
-import type { StoreResult, StoreThread } from './store/thread.ts';
+import type { TelemetryStoreResult, TelemetryStoreThread } from './store/thread.ts';
 
 /** Counters for one signal since the process started. */
 export interface IntakeCounters {
@@ -24,9 +24,9 @@ export interface IntakeCounters {
 }
 
 export interface IntakeOptions {
-  readonly store: StoreThread;
+  readonly store: TelemetryStoreThread;
   readonly clock: Clock;
-  readonly forwarder: Forwarder | undefined;
+  readonly forwarder: TelemetryForwarder | undefined;
   readonly waitingBytesMax: number;
 }
 
@@ -40,7 +40,7 @@ export class TelemetryIntake {
   ) as Readonly<Record<OtlpSignal, IntakeCounters>>;
   readonly #options: IntakeOptions;
   /** Results by a hash of signal, key and body. A sender retries a request whose response was lost. */
-  readonly #results = new Map<string, Promise<StoreResult>>();
+  readonly #results = new Map<string, Promise<TelemetryStoreResult>>();
   #bytes = 0;
 
   constructor(options: IntakeOptions) {
@@ -65,7 +65,11 @@ export class TelemetryIntake {
    * `key`, signal and body as one stored or in progress shares its result. Without a key there is no
    * deduplication.
    */
-  async take(head: Omit<RawRequest, 'body'>, request: IncomingMessage, key: string): Promise<StoreResult> {
+  async take(
+    head: Omit<RawRequest, 'body'>,
+    request: IncomingMessage,
+    key: string,
+  ): Promise<TelemetryStoreResult> {
     let bytes = 0;
     try {
       const body = await readBody(request, (more) => {
@@ -81,7 +85,7 @@ export class TelemetryIntake {
     }
   }
 
-  #storeOnce(raw: RawRequest, key: string): Promise<StoreResult> {
+  #storeOnce(raw: RawRequest, key: string): Promise<TelemetryStoreResult> {
     if (key === '') return this.#store(raw);
     const hash = createHash('sha256').update(`${raw.signal}\n${key}\n`).update(raw.body).digest('hex');
     const known = this.#results.get(hash);
@@ -94,7 +98,7 @@ export class TelemetryIntake {
     return result;
   }
 
-  async #store(raw: RawRequest, key?: string): Promise<StoreResult> {
+  async #store(raw: RawRequest, key?: string): Promise<TelemetryStoreResult> {
     const { store, clock, forwarder } = this.#options;
     const { signal, body } = raw;
     const tally = this.tallies[signal];
@@ -102,7 +106,7 @@ export class TelemetryIntake {
     try {
       // A copy is transferred, because Node pools small buffers and the forwarder needs the original.
       const copy = new Uint8Array(body);
-      const stored = await store.request<StoreResult>(
+      const stored = await store.request<TelemetryStoreResult>(
         { kind: 'store', raw: { ...raw, body: copy }, key, nowMs: clock.wallMs() },
         [copy.buffer],
       );

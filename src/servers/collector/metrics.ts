@@ -11,7 +11,7 @@ const about = (name: string, unit: string, description: string) => ({
 });
 
 /** Registers the collector's own metrics, which are the counters of `/v1/status`. */
-export function measureCollector(meter: Meter, parts: StatusSources): void {
+export function registerCollectorMetrics(meter: Meter, parts: StatusSources): void {
   const { intake, lost, forwarder, shippers } = parts;
   const countOutcomes = (
     metric: ReturnType<typeof about>,

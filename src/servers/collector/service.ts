@@ -1,18 +1,18 @@
 import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
-import { Forwarder } from './forward/forwarder.ts';
+import { TelemetryForwarder } from './forward/forwarder.ts';
 import { TelemetryIntake } from './intake.ts';
 import { limits } from './limits.ts';
-import { measureCollector } from './metrics.ts';
+import { registerCollectorMetrics } from './metrics.ts';
 import { addOtlpRoutes } from './otlp/routes.ts';
 import { lockTelemetryFolder } from './place.ts';
 import { addQueryRoutes } from './query/routes.ts';
-import type { QueryNotice, QueryRequest } from './query/thread.ts';
+import type { QueryRequest, UnreadableSliceNotice } from './query/thread.ts';
 import { collectorSettings } from './settings.ts';
 import { collectorStatusOf } from './status.ts';
-import type { StoreNotice, StoreOptions, StoreRequest } from './store/thread.ts';
-import type { DropReason, WriterEvent } from './store/writer.ts';
-import { TailStreams } from './tail/streams.ts';
+import type { TelemetryStoreNotice, TelemetryStoreOptions, TelemetryStoreRequest } from './store/thread.ts';
+import type { DropReason, TelemetryWriterEvent } from './store/writer.ts';
+import { LiveTailStreams } from './tail/streams.ts';
 import { WorkerThreadClient } from './thread.ts';
 
 export interface CollectorOptions {
@@ -37,7 +37,7 @@ export function collectorService({
       const { forward, shipping, bytesMax, ageMaxMs } = collectorSettings(env.variables);
       const place = await lockTelemetryFolder(context);
       const { folder } = place;
-      const reader = new WorkerThreadClient<QueryRequest, QueryNotice>(
+      const reader = new WorkerThreadClient<QueryRequest, UnreadableSliceNotice>(
         new URL('./query/main.ts', import.meta.url),
         { folder },
         ({ startMs, error }) =>
@@ -50,9 +50,9 @@ export function collectorService({
         }),
       );
       const lost = { age: 0, budget: 0, 'full-disk': 0, damaged: 0 };
-      const store = new WorkerThreadClient<StoreRequest, StoreNotice>(
+      const store = new WorkerThreadClient<TelemetryStoreRequest, TelemetryStoreNotice>(
         new URL('./store/main.ts', import.meta.url),
-        { folder, bytesMax, ageMaxMs, nowMs: clock.wallMs() } satisfies StoreOptions,
+        { folder, bytesMax, ageMaxMs, nowMs: clock.wallMs() } satisfies TelemetryStoreOptions,
         (notice) => {
           if (notice.type === 'tail') return tails.deliver(notice.tail, notice);
           lost[notice.type === 'dropped' ? notice.why : 'damaged'] += 1;
@@ -64,11 +64,11 @@ export function collectorService({
         },
         limits.storeHeap,
       );
-      const tails = new TailStreams(store, clock, log);
-      const forwarder = forward && new Forwarder({ ...forward, host, log });
+      const tails = new LiveTailStreams(store, clock, log);
+      const forwarder = forward && new TelemetryForwarder({ ...forward, host, log });
       const intake = new TelemetryIntake({ store, clock, forwarder, waitingBytesMax });
       const parts = { folder, bytesMax, lost, intake, forwarder, shippers };
-      measureCollector(context.meter, parts);
+      registerCollectorMetrics(context.meter, parts);
       addOtlpRoutes(app, intake, context.requireCaller('*'));
       addQueryRoutes(app, { reader, tails, clock, requireKey });
       app.get('/v1/status', { onRequest: requireKey }, () => collectorStatusOf(parts));
@@ -88,7 +88,7 @@ const whyDropped: Readonly<Record<DropReason, string>> = {
   'full-disk': 'THE DISK IS FULL',
 };
 
-function logWriterEvent(event: WriterEvent, log: Logger): void {
+function logWriterEvent(event: TelemetryWriterEvent, log: Logger): void {
   if (event.type === 'dropped') {
     const until = new Date(event.endMs).toISOString();
     log.info('telemetry dropped', { until, why: whyDropped[event.why] });

@@ -1,4 +1,4 @@
-import type { Forwarder } from './forward/forwarder.ts';
+import type { TelemetryForwarder } from './forward/forwarder.ts';
 import type { TelemetryIntake } from './intake.ts';
 import type { LogShipper } from './shipping/shipper.ts';
 import { listSliceStarts, sliceBytesOf } from './store/folder.ts';
@@ -11,7 +11,7 @@ export interface StatusSources {
   /** The number of removed files by reason, and the number abandoned as corrupt. */
   readonly lost: Readonly<Record<DropReason | 'damaged', number>>;
   readonly intake: TelemetryIntake;
-  readonly forwarder: Forwarder | undefined;
+  readonly forwarder: TelemetryForwarder | undefined;
   readonly shippers: readonly LogShipper[];
 }
 

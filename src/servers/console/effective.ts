@@ -10,7 +10,7 @@ export interface EffectiveConfig {
   readonly gateway: GatewayState | null;
 }
 
-export function addEffectiveConfig(app: FastifyInstance, client: InstanceClient): void {
+export function addEffectiveConfigRoute(app: FastifyInstance, client: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/config/:service', async ({ params: { service } }) => {
     const instances = await client.each<Settings>(service, '/_holdfast/settings');
     const gateway =

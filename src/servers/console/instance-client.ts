@@ -1,12 +1,12 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { isRunning, type ProcessRow, requestJson } from '../../operations/control/index.ts';
+import { isProcessRowRunning, type ProcessRow, requestJson } from '../../operations/control/index.ts';
 import { servicesReportingMetric } from './core/services.ts';
 import { readOnlyText } from './deployed.ts';
 import { limits } from './limits.ts';
-import type { Poller } from './poller.ts';
+import type { InstancePoller } from './poller.ts';
 
 export interface InstanceClientOptions {
-  readonly poller: Poller;
+  readonly poller: InstancePoller;
   readonly clusterKey: string | undefined;
   readonly isReadOnly: boolean;
 }
@@ -37,7 +37,7 @@ export class InstanceClient {
   /** Queries all instances of a service. */
   async each<Body>(service: string, path: string): Promise<InstanceResponses<Body>> {
     const responses = this.instancesOf(service).map(async (row) => {
-      if (!isRunning(row)) return [row.instance, `It is ${row.state}.`];
+      if (!isProcessRowRunning(row)) return [row.instance, `It is ${row.state}.`];
       const onFailure = (error: unknown): string => `It reports nothing: ${describeError(error)}`;
       return [row.instance, await this.request(row, path).catch(onFailure)];
     });

@@ -10,7 +10,7 @@ export interface JobList {
   readonly problems: readonly string[];
 }
 
-export function addJobs(app: FastifyInstance, client: InstanceClient, audit: AuditAction): void {
+export function addJobRoutes(app: FastifyInstance, client: InstanceClient, audit: AuditAction): void {
   app.get('/api/jobs', async (): Promise<JobList> => {
     const problems: string[] = [];
     return { services: await client.gather<JobsStatus>('jobs.', jobsPath, problems), problems };

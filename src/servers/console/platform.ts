@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
-  type ActionRequest,
-  type ActionResponse,
+  type ControlActionRequest,
+  type ControlActionResponse,
   controlPaths,
   type DrillEvent,
   type DrillRequest,
@@ -35,7 +35,7 @@ export class SupervisorBackend {
     return this.#request(controlPaths.systems);
   }
 
-  act(body: ActionRequest): Promise<ActionResponse> {
+  act(body: ControlActionRequest): Promise<ControlActionResponse> {
     return this.#request(controlPaths.act, body, limits.actTimeoutMs);
   }
 

@@ -4,7 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { ProcessList } from '../../operations/control/index.ts';
 import { SupervisorBackend } from './platform.ts';
-import { Poller } from './poller.ts';
+import { InstancePoller } from './poller.ts';
 import type { ConsoleTables } from './wire.ts';
 
 const servers: Server[] = [];
@@ -43,7 +43,7 @@ it.each([
   const heardTwice = Promise.withResolvers<void>();
   let heard = 0;
   let first: ConsoleTables | undefined;
-  const poller: Poller = new Poller({
+  const poller: InstancePoller = new InstancePoller({
     platform: new SupervisorBackend(control),
     clock: nodeHost({ faultsAllowed: false }).clock,
     clusterKey: undefined,

@@ -4,19 +4,19 @@ import { jsonOrUndefined } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
 import {
   type DrillEvent,
-  isRunning,
+  isProcessRowRunning,
   type ProcessRow,
   processUrlOf,
 } from '../../operations/control/index.ts';
-import { deltaBetween, emptyTables, isEmptyDelta } from './core/difference.ts';
+import { emptyConsoleTables, isEmptyDelta, tablesDeltaBetween } from './core/difference.ts';
 import { SnapshotHistory } from './core/history.ts';
-import { activityBetween, parseSnapshot } from './core/metrics-snapshot.ts';
-import { buildConsoleTables, processIdentityOf, type Scrape } from './core/tables.ts';
+import { activityBetween, parseMetricsSnapshot } from './core/metrics-snapshot.ts';
+import { buildConsoleTables, type MetricsScrape, processIdentityOf } from './core/tables.ts';
 import { limits } from './limits.ts';
 import type { ConsoleBackend } from './platform.ts';
 import type { ChartAnnotation, ConsoleTables, TablesDelta } from './wire.ts';
 
-export interface PollerOptions {
+export interface InstancePollerOptions {
   readonly platform: ConsoleBackend;
   readonly clock: Clock;
   /** The key for requests to the services, or undefined if they have none. */
@@ -30,21 +30,21 @@ export interface PollerOptions {
  * second, or less often with many instances. It also polls without viewers, so that the history is there when
  * a user comes to look.
  */
-export class Poller {
+export class InstancePoller {
   readonly history = new SnapshotHistory();
-  readonly #options: PollerOptions;
-  readonly #scrapes = new Map<string, Scrape>();
+  readonly #options: InstancePollerOptions;
+  readonly #scrapes = new Map<string, MetricsScrape>();
   readonly #scraping = new Set<string>();
   readonly #timers = new Set<Timer>();
   #processes: readonly ProcessRow[] = [];
-  #tables: ConsoleTables = emptyTables;
+  #tables: ConsoleTables = emptyConsoleTables;
   /** Keyed by time and text, because some events are reported more than once. */
   #marks = new Map<string, ChartAnnotation>();
   #isThere = true;
   #polledAtMs = 0;
   #isClosed = false;
 
-  constructor(options: PollerOptions) {
+  constructor(options: InstancePollerOptions) {
     this.#options = options;
   }
 
@@ -129,7 +129,9 @@ export class Poller {
     if (this.#processes.length === 0) return;
     const waiting = this.#processes.filter(
       (row) =>
-        isRunning(row) && !['starting', 'paused'].includes(row.state) && !this.#scraping.has(row.instance),
+        isProcessRowRunning(row) &&
+        !['starting', 'paused'].includes(row.state) &&
+        !this.#scraping.has(row.instance),
     );
     const scrapeWaiting = async (): Promise<void> => {
       for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) await this.#scrape(row);
@@ -161,7 +163,7 @@ export class Poller {
       const atMs = clock.wallMs();
       const earlier = this.#scrapes.get(instance);
       const before = earlier?.pid === pid ? earlier : undefined;
-      const snapshot = metrics === undefined ? undefined : parseSnapshot(metrics, atMs);
+      const snapshot = metrics === undefined ? undefined : parseMetricsSnapshot(metrics, atMs);
       this.#scrapes.set(instance, {
         pid,
         atMs,
@@ -198,7 +200,7 @@ export class Poller {
     const oldestMs = atMs - this.#periodMs * limits.metricsPeriodsMax;
     const rows = buildConsoleTables(this.#processes, this.#scrapes, oldestMs);
     const tables = { ...rows, marks: Object.fromEntries(this.#marks) };
-    const delta = deltaBetween(this.#tables, tables, atMs);
+    const delta = tablesDeltaBetween(this.#tables, tables, atMs);
     if (!isEmptyDelta(delta)) this.history.add(atMs, tables);
     this.#tables = tables;
     this.#polledAtMs = atMs;

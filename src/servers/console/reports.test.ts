@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { listReports } from './reports.ts';
+import { listDrillReports } from './reports.ts';
 
 it('lists drill reports latest first, and ignores other files', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-reports-'));
@@ -15,6 +15,6 @@ it('lists drill reports latest first, and ignores other files', () => {
     'kvs-kill.html': '<p>',
   };
   for (const [name, text] of Object.entries(texts)) writeFileSync(path.join(folder, name), text);
-  expect(listReports(folder).map(({ drill }) => drill)).toEqual(['pause', 'kill']);
-  expect(listReports(path.join(folder, 'none'))).toEqual([]);
+  expect(listDrillReports(folder).map(({ drill }) => drill)).toEqual(['pause', 'kill']);
+  expect(listDrillReports(path.join(folder, 'none'))).toEqual([]);
 });

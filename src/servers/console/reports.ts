@@ -5,17 +5,17 @@ import type { DrillReport } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 
 /** A report as a list shows it. */
-export type ReportSummary = Pick<
+export type DrillReportSummary = Pick<
   DrillReport,
   'drill' | 'system' | 'startedAt' | 'ok' | 'operations' | 'errors' | 'longestStallMs'
 >;
 
 /** The last report of each drill and system, the latest first. */
-export function listReports(folder: string | undefined): readonly ReportSummary[] {
+export function listDrillReports(folder: string | undefined): readonly DrillReportSummary[] {
   if (folder === undefined) return [];
   return namesIn(folder)
     .slice(0, limits.reportsMax)
-    .flatMap((name): ReportSummary[] => {
+    .flatMap((name): DrillReportSummary[] => {
       try {
         const report = JSON.parse(readFileSync(path.join(folder, name), 'utf8')) as DrillReport;
         const { drill, system, startedAt, ok, operations, errors, longestStallMs } = report;
@@ -30,7 +30,7 @@ export function listReports(folder: string | undefined): readonly ReportSummary[
 }
 
 /** `name`: `toystore-kill.html`, or the same as JSON. Throws `not_found`. */
-export function readReport(folder: string | undefined, name: string): string {
+export function readDrillReport(folder: string | undefined, name: string): string {
   const file = path.join(folder ?? '', name);
   const isName = /^[a-z0-9-]+\.(html|json)$/.test(name);
   const size = isName && folder !== undefined ? statSync(file, { throwIfNoEntry: false })?.size : undefined;

@@ -4,13 +4,13 @@ import { processActions } from '../../operations/control/index.ts';
 import type { AuditAction } from './audit.ts';
 import type { DrillFeed } from './drill-feed.ts';
 import type { ConsoleBackend } from './platform.ts';
-import type { Poller } from './poller.ts';
-import { listReports, readReport } from './reports.ts';
+import type { InstancePoller } from './poller.ts';
+import { listDrillReports, readDrillReport } from './reports.ts';
 import { formatServerSentEvent, type ViewerStreams } from './viewers.ts';
 
 export interface RouteDependencies {
   readonly platform: ConsoleBackend;
-  readonly poller: Poller;
+  readonly poller: InstancePoller;
   readonly viewers: ViewerStreams;
   readonly drills: DrillFeed;
   readonly reports: string | undefined;
@@ -30,9 +30,9 @@ export function addReadRoutes(app: FastifyInstance, parts: RouteDependencies): v
   });
   app.get('/api/past', () => poller.history.past() ?? {});
   app.get('/api/systems', () => platform.systems());
-  app.get('/api/reports', () => ({ reports: listReports(reports) }));
+  app.get('/api/reports', () => ({ reports: listDrillReports(reports) }));
   app.get<{ Params: { name: string } }>('/reports/:name', ({ params: { name } }, reply) => {
-    const text = readReport(reports, name);
+    const text = readDrillReport(reports, name);
     // The policy forbids scripts, because a report quotes the responses that clients received.
     const policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'";
     return reply

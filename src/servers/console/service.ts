@@ -1,24 +1,24 @@
 import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
-import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import { consoleTokenOf } from '../../operations/control/index.ts';
 import { requireConsoleToken } from './access.ts';
 import { createAudit } from './audit.ts';
-import { addContracts } from './contracts.ts';
+import { addContractRoutes } from './contracts.ts';
 import { deploymentBackend } from './deployed.ts';
 import { DrillFeed } from './drill-feed.ts';
-import { addEffectiveConfig } from './effective.ts';
+import { addEffectiveConfigRoute } from './effective.ts';
 import { InstanceClient } from './instance-client.ts';
-import { addJobs } from './jobs.ts';
-import { addPage } from './page-files.ts';
+import { addJobRoutes } from './jobs.ts';
+import { addPageRoutes } from './page-files.ts';
 import { SupervisorBackend } from './platform.ts';
-import { Poller } from './poller.ts';
+import { InstancePoller } from './poller.ts';
 import { addActionRoutes, addReadRoutes } from './routes.ts';
 import { addSendRequestRoute } from './sending.ts';
 import { consoleSettings } from './settings.ts';
-import { addStatements } from './statements.ts';
-import { addTelemetry } from './telemetry.ts';
-import { addTransactions } from './transactions.ts';
-import { addKeyVersions } from './versions.ts';
+import { addSlowStatementRoute } from './statements.ts';
+import { addTelemetryRoutes } from './telemetry.ts';
+import { addTransactionRoutes } from './transactions.ts';
+import { addKeyVersionRoute } from './versions.ts';
 import { ViewerStreams } from './viewers.ts';
 
 /** Serves a web page that shows a running topology, and lets a user with its token act on it. */
@@ -31,14 +31,14 @@ export function consoleService(): ServiceDefinition {
     http(app, { host: { clock }, log, env, onDrain }) {
       const { token, control, reports } = consoleSettings(env.variables);
       const { clusterKey } = env;
-      if (clusterTls()) secureConnectionsTo(({ port }) => port !== control?.port);
+      if (clusterTls()) useMutualTlsFor(({ port }) => port !== control?.port);
       const collector = env.variables.HOLDFAST_COLLECTOR || undefined;
       const served = env.variables.HOLDFAST_SERVE?.trim() || undefined;
       const place = { registries: env.registries, served, collector, key: clusterKey ?? '' };
       const platform =
         control === undefined ? deploymentBackend(place, clock) : new SupervisorBackend(control);
       const viewers = new ViewerStreams();
-      const poller = new Poller({
+      const poller = new InstancePoller({
         platform,
         clock,
         clusterKey,
@@ -60,16 +60,19 @@ export function consoleService(): ServiceDefinition {
       requireConsoleToken(app, { token: currentToken, host: env.host, port: env.port });
       addReadRoutes(app, { platform, poller, viewers, drills, reports });
       addActionRoutes(app, platform, audit);
-      const endTails = addTelemetry(app, { collector: () => poller.addressOf('collector'), clusterKey });
+      const endTails = addTelemetryRoutes(app, {
+        collector: () => poller.addressOf('collector'),
+        clusterKey,
+      });
       const instanceClient = new InstanceClient({ poller, clusterKey, isReadOnly: !control });
-      addEffectiveConfig(app, instanceClient);
-      addKeyVersions(app, instanceClient);
-      addContracts(app, instanceClient);
-      addTransactions(app, instanceClient, audit);
-      addJobs(app, instanceClient, audit);
-      addStatements(app, instanceClient);
+      addEffectiveConfigRoute(app, instanceClient);
+      addKeyVersionRoute(app, instanceClient);
+      addContractRoutes(app, instanceClient);
+      addTransactionRoutes(app, instanceClient, audit);
+      addJobRoutes(app, instanceClient, audit);
+      addSlowStatementRoute(app, instanceClient);
       addSendRequestRoute(app, instanceClient, audit);
-      addPage(app);
+      addPageRoutes(app);
       poller.start();
       drills.follow();
       onDrain(() => {

@@ -5,7 +5,7 @@ import type { InstanceClient } from './instance-client.ts';
 import { limits } from './limits.ts';
 
 /** Serves the slowest statements of a service, summed over the instances that list them. */
-export function addStatements(app: FastifyInstance, client: InstanceClient): void {
+export function addSlowStatementRoute(app: FastifyInstance, client: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/statements/:service', async ({ params }) => {
     const responses = Object.values(await client.each<StatementTimes[]>(params.service, statementsPath));
     const all = responses.flatMap((response) => (Array.isArray(response) ? response : []));

@@ -28,7 +28,7 @@ function queryIn(url: string): string {
  * Proxies the page's queries to the collector, adding the cluster key. Returns a function that ends its live
  * tails.
  */
-export function addTelemetry(
+export function addTelemetryRoutes(
   app: FastifyInstance,
   { collector, clusterKey }: TelemetryOptions,
 ): () => void {

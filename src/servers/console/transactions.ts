@@ -13,7 +13,11 @@ export interface TransactionList {
   readonly problems: readonly string[];
 }
 
-export function addTransactions(app: FastifyInstance, client: InstanceClient, audit: AuditAction): void {
+export function addTransactionRoutes(
+  app: FastifyInstance,
+  client: InstanceClient,
+  audit: AuditAction,
+): void {
   app.get<{ Querystring: { state?: string } }>('/api/transactions', async ({ query: { state } }) => {
     const problems: string[] = [];
     const query = state ? `?${new URLSearchParams({ state })}` : '';

@@ -12,7 +12,7 @@ interface VersionResponse {
   readonly version: KeyVersion | null;
 }
 
-export function addKeyVersions(app: FastifyInstance, client: InstanceClient): void {
+export function addKeyVersionRoute(app: FastifyInstance, client: InstanceClient): void {
   app.get<{ Params: { service: string }; Querystring: { key?: unknown } }>(
     '/api/versions/:service',
     async ({ params: { service }, query: { key } }) => {

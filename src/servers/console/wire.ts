@@ -10,7 +10,7 @@ export interface ConsoleTables {
   /** By service; `*` is all of them together. */
   readonly services: RowsByKey<ServiceRow>;
   /** By `caller>service`. */
-  readonly edges: RowsByKey<EdgeRow>;
+  readonly edges: RowsByKey<CallEdgeRow>;
   /** By time and text. */
   readonly marks: RowsByKey<ChartAnnotation>;
 }
@@ -94,7 +94,7 @@ export interface ServiceRow extends Omit<TrafficStats, 'perS'> {
 }
 
 /** The traffic from one service to another, counted in attempts, including retries. */
-export interface EdgeRow extends TrafficStats {
+export interface CallEdgeRow extends TrafficStats {
   readonly caller: string;
   readonly service: string;
   readonly queued: number;

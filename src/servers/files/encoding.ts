@@ -1,6 +1,6 @@
 /** The encodings of precompressed files, best first, each with its file suffix. */
-export const encodings = { br: '.br', gzip: '.gz' } as const;
-export type Encoding = keyof typeof encodings;
+export const precompressedExtensions = { br: '.br', gzip: '.gz' } as const;
+export type Encoding = keyof typeof precompressedExtensions;
 
 /** Returns the best of `available` that the client accepts (RFC 9110, 12.5.3), or undefined for none. */
 export function chooseEncoding(

@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { SendOptions, SendResult } from '@fastify/send';
-import { chooseEncoding, type Encoding, encodings } from './encoding.ts';
+import { chooseEncoding, type Encoding, precompressedExtensions } from './encoding.ts';
 import { contentSecurityPolicy } from './policy.ts';
 
 export interface FileRequest {
@@ -41,7 +41,7 @@ const conditions = [
 ];
 
 /** Whether a page has been built in `folder`. */
-export const hasPage = (folder: string): boolean => existsSync(join(folder, 'index.html'));
+export const hasIndexPage = (folder: string): boolean => existsSync(join(folder, 'index.html'));
 
 /**
  * Serves a built page from disk. Returns undefined if there is no such file. On top of what `@fastify/send`
@@ -84,12 +84,16 @@ async function respond(
 ): Promise<FileResponse | undefined> {
   const root = join(await realpath(folder), sep);
   const isInside = async (end: string) => (await realpath(file + end).catch(() => '')).startsWith(root);
-  const [isThere, br, gzip] = await Promise.all(['', encodings.br, encodings.gzip].map(isInside));
+  const [isThere, br, gzip] = await Promise.all(
+    ['', precompressedExtensions.br, precompressedExtensions.gzip].map(isInside),
+  );
   if (!isThere) return undefined;
   const available = (['br', 'gzip'] as Encoding[]).filter((each) => ({ br, gzip })[each]);
   const encoding = chooseEncoding(header('accept-encoding'), available);
   const given = conditions.map((name) => [name, header(name)]).filter(([, value]) => value !== undefined);
-  const chosen = encodeURIComponent(file + (encoding === undefined ? '' : encodings[encoding]));
+  const chosen = encodeURIComponent(
+    file + (encoding === undefined ? '' : precompressedExtensions[encoding]),
+  );
   const options = { dotfiles: 'allow', cacheControl: false, contentType: false } as const;
   const { statusCode: status, ...sent } = await send(method, Object.fromEntries(given), chosen, options);
   const headers = Object.fromEntries(

@@ -1,2 +1,2 @@
-export { type FileResponse, hasPage, serveFile } from './folder.ts';
+export { type FileResponse, hasIndexPage, serveFile } from './folder.ts';
 export { contentSecurityPolicy } from './policy.ts';

@@ -1,11 +1,11 @@
 /** Further sources by directive: `{ 'script-src': ['https://js.stripe.com'] }`. */
-export type PolicySources = Readonly<Record<string, readonly string[] | undefined>>;
+export type CspSources = Readonly<Record<string, readonly string[] | undefined>>;
 
 const none = "'none'";
 const self = "'self'";
 
 /** The default policy: a page loads only its own files, and no other page may put it into a frame. */
-const defaults: PolicySources = {
+const defaults: CspSources = {
   'default-src': [none],
   'script-src': [self],
   'style-src': [self],
@@ -30,7 +30,7 @@ const fallbacks: Readonly<Record<string, string>> = {
 };
 
 /** Returns the Content-Security-Policy of a page. */
-export function contentSecurityPolicy(added: PolicySources = {}): string {
+export function contentSecurityPolicy(added: CspSources = {}): string {
   const sourcesOf = (directive: string): readonly string[] => {
     const fallback = fallbacks[directive];
     const inherited = fallback === undefined ? (defaults[directive] ?? []) : sourcesOf(fallback);

@@ -7,19 +7,19 @@ import {
   coordinatorName,
   type GatewayRules,
   type PageRules,
-  type RateRules,
+  type RateLimitRules,
   type RouteRules,
-  trustedPeerTest,
+  trustedPeerPredicate,
 } from './config/index.ts';
 import type { CoordinatorThread } from './coordinator/thread.ts';
-import { type Client, type RequestFields, rateKey } from './core/client.ts';
-import { type RateDecision, RateLimiter } from './core/rate-limiter.ts';
-import { RateTable } from './core/rate-table.ts';
+import { type ClientIdentity, type RequestFields, rateLimitKeyOf } from './core/client.ts';
+import { type RateLimitDecision, RateLimiter } from './core/rate-limiter.ts';
+import { RateLimitTable } from './core/rate-table.ts';
 import { type FoundRoute, type RouteMatch, RouteTable } from './core/route-table.ts';
 import type { ConnectionPool } from './forward/pool.ts';
-import { Pages } from './pages.ts';
+import { StaticPageServer } from './pages.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
-import { ServiceLoad } from './service-load.ts';
+import { ServiceLoadTracker } from './service-load.ts';
 import { UserAuthenticator } from './users.ts';
 import type { CrossWorkerState } from './workers/sharing.ts';
 
@@ -40,27 +40,27 @@ export interface ActiveConfigOptions {
  * The current rules and their runtime state. The rules may change between any two requests; the state of
  * clients, users and services is kept wherever it still applies.
  */
-export class ActiveConfig {
+export class ActiveGatewayConfig {
   readonly options: ActiveConfigOptions;
   table: RouteTable<RouteRules | PageRules> = new RouteTable([]);
   /** For the requests that are shed because a service is too busy. */
   readonly shedLog: RateLimitedLog;
-  readonly pages: Pages;
+  readonly pages: StaticPageServer;
   users: UserAuthenticator | undefined;
   isTrusted: (address: string) => boolean = () => false;
-  readonly #rates: RateTable;
+  readonly #rates: RateLimitTable;
   readonly #revocations: BroadcastChannel;
-  readonly #loads = new Map<string, ServiceLoad>();
+  readonly #loads = new Map<string, ServiceLoadTracker>();
   #limiters: ReadonlyMap<string, RateLimiter> = new Map();
   #auth = '';
 
   constructor(options: ActiveConfigOptions, rules: GatewayRules) {
     this.options = options;
-    this.#rates = new RateTable(options.sharing.rates);
+    this.#rates = new RateLimitTable(options.sharing.rates);
     this.#revocations = new BroadcastChannel(options.sharing.revocations);
     this.#revocations.onmessage = ({ data: { user, untilMs } }) => this.users?.revoke(user, untilMs);
     this.#revocations.unref();
-    this.pages = new Pages(options.log);
+    this.pages = new StaticPageServer(options.log);
     this.shedLog = new RateLimitedLog(options.log, options.host.clock);
     this.adopt(rules);
   }
@@ -71,7 +71,7 @@ export class ActiveConfig {
     for (const [name, service] of rules.services) {
       const known = this.#loads.get(name);
       const upstream = () => (name === coordinatorName ? coordinator.upstream : calls.upstream(name));
-      if (known === undefined) this.#loads.set(name, new ServiceLoad(upstream(), service));
+      if (known === undefined) this.#loads.set(name, new ServiceLoadTracker(upstream(), service));
       else known.adopt(service);
     }
     const auth = JSON.stringify(rules.auth) ?? '';
@@ -84,7 +84,8 @@ export class ActiveConfig {
         rateLimit === undefined ? [] : [[rateLimit.name, new RateLimiter(rateLimit, this.#rates)] as const],
       ),
     );
-    this.isTrusted = rules.trustedPeers.length === 0 ? () => false : trustedPeerTest(rules.trustedPeers);
+    this.isTrusted =
+      rules.trustedPeers.length === 0 ? () => false : trustedPeerPredicate(rules.trustedPeers);
     this.pages.adopt(rules.pages);
     this.table = new RouteTable([...rules.routes, ...rules.pages]);
   }
@@ -99,7 +100,7 @@ export class ActiveConfig {
     this.#revocations.close();
   }
 
-  loadOf({ service }: RouteRules): ServiceLoad {
+  loadOf({ service }: RouteRules): ServiceLoadTracker {
     return must(this.#loads.get(service), 'load of a service with a route');
   }
 
@@ -113,12 +114,12 @@ export class ActiveConfig {
   }
 
   /** Counts a request of a client. */
-  count(rate: RateRules, client: Client, fields: RequestFields): RateDecision {
+  count(rate: RateLimitRules, client: ClientIdentity, fields: RequestFields): RateLimitDecision {
     const { name, by } = rate;
     // A request that was being authenticated when the rules changed still uses the old ones.
     const limiter = this.#limiters.get(name) ?? new RateLimiter(rate, this.#rates);
     // This clock is monotonic and the same in all threads.
-    return limiter.take(rateKey(by, client, fields), performance.timeOrigin + performance.now());
+    return limiter.take(rateLimitKeyOf(by, client, fields), performance.timeOrigin + performance.now());
   }
 }
 

@@ -1,19 +1,19 @@
-import type { ActiveConfig } from './active-config.ts';
+import type { ActiveGatewayConfig } from './active-config.ts';
 import type { RouteRules } from './config/index.ts';
-import type { Client, RequestFields } from './core/client.ts';
+import type { ClientIdentity, RequestFields } from './core/client.ts';
 import { rateLimitField, rateLimitPolicy } from './core/rate-headers.ts';
-import { type Refusal, serviceAtCapacity, tooManyRequests } from './refusals.ts';
+import { type GatewayRefusal, serviceAtCapacity, tooManyRequests } from './refusals.ts';
 
 /**
  * Applies the rate limit and the service's concurrency limit to an authenticated request of any protocol.
  * Returns header lines for the response, or the refusal.
  */
-export function admit(
-  activeConfig: ActiveConfig,
+export function admitGatewayRequest(
+  activeConfig: ActiveGatewayConfig,
   route: RouteRules,
-  client: Client,
+  client: ClientIdentity,
   fields: RequestFields,
-): string | Refusal {
+): string | GatewayRefusal {
   const lines = limit(activeConfig, route, client, fields);
   if (typeof lines !== 'string') return lines;
   const load = activeConfig.loadOf(route);
@@ -21,11 +21,11 @@ export function admit(
 }
 
 function limit(
-  activeConfig: ActiveConfig,
+  activeConfig: ActiveGatewayConfig,
   { rateLimit }: RouteRules,
-  client: Client,
+  client: ClientIdentity,
   fields: RequestFields,
-): string | Refusal {
+): string | GatewayRefusal {
   if (rateLimit === undefined) return '';
   const { name } = rateLimit;
   const decision = activeConfig.count(rateLimit, client, fields);

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { defineApi } from '../../application/api/index.ts';
 import { startUnderTest } from '../../application/service/testing/index.ts';
 import { resolveTopology } from '../../operations/topology/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup } from './testing/stage.ts';
 
 const origin = 'https://app.example';
@@ -24,9 +24,9 @@ const api = defineApi(
 async function serve() {
   const cors = { origins: [origin], headers: ['x-own'] };
   const config = { services: { shop: { module: './shop.ts', api } }, gateway: { defaults: { cors } } };
-  const source = fixedSource(resolveTopology(config).gateway);
+  const source = fixedConfigSource(resolveTopology(config).gateway);
   const front = await startUnderTest({
-    ...gateway(source),
+    ...gatewayService(source),
     addresses: () => ({ shop: 'http://127.0.0.1:1' }),
   });
   addCleanup(() => front.stop());

@@ -5,9 +5,9 @@ import { type RunningService, startService } from '../../application/service/ind
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
-import { addCleanup, instance, registryOf } from './testing/stage.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
+import { addCleanup, instance, startRegistryWith } from './testing/stage.ts';
 
 /** Starts a gateway with the legacy error format in front of these instances of `authen`. */
 async function serve(
@@ -28,8 +28,8 @@ async function serve(
     },
   };
   const lines: string[] = [];
-  const registry = await registryOf('authen', ports);
-  const service = await startService(gateway(fixedSource(config, options.env)), {
+  const registry = await startRegistryWith('authen', ports);
+  const service = await startService(gatewayService(fixedConfigSource(config, options.env)), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: registry },
     log: createLogger({
@@ -96,9 +96,9 @@ describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
       ],
       services: { authen: { inFlightMax: 10 } },
     };
-    const service = await startService(gateway(fixedSource(config)), {
+    const service = await startService(gatewayService(fixedConfigSource(config)), {
       host: nodeHost({ faultsAllowed: false }),
-      env: { HOLDFAST_REGISTRY: await registryOf('authen', [port]), LOG_LEVEL: 'silent' },
+      env: { HOLDFAST_REGISTRY: await startRegistryWith('authen', [port]), LOG_LEVEL: 'silent' },
     });
     addCleanup(() => service.drain(100));
     const leaving = new AbortController();

@@ -1,6 +1,6 @@
 import type { ClientConnection } from './forward/client.ts';
 import type { GatewayResponse } from './forward/own-response.ts';
-import type { Refusal } from './refusals.ts';
+import type { GatewayRefusal } from './refusals.ts';
 
 const passingStatuses = [429, 502, 503, 504];
 
@@ -10,7 +10,7 @@ const passingStatuses = [429, 502, 503, 504];
  */
 export function eventSourceRetryResponse(
   { reader }: ClientConnection,
-  refused: Refusal,
+  refused: GatewayRefusal,
 ): GatewayResponse | undefined {
   const { method, head } = reader;
   // Browsers send these Accept and Cache-Control values with every `EventSource` request. Other clients can

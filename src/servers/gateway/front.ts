@@ -3,21 +3,21 @@ import { type FrontPort, type HttpFront, isAlwaysAnswered } from '../../applicat
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
 import type { ParseProblem } from '../../network/http1/index.ts';
-import type { ActiveConfig } from './active-config.ts';
+import type { ActiveGatewayConfig } from './active-config.ts';
 import { ClientConnection, type ClientConnections } from './forward/client.ts';
 import type { GatewayResponse } from './forward/own-response.ts';
 import { limits } from './limits.ts';
-import { responseOf } from './refusals.ts';
+import { refusalResponseOf } from './refusals.ts';
 import { RequestRouter } from './request-router.ts';
 
 export interface FrontOptions {
-  readonly activeConfig: ActiveConfig;
+  readonly activeConfig: ActiveGatewayConfig;
   readonly port: FrontPort;
   readonly checkEveryMs?: number | undefined;
 }
 
 /** Manages the lifecycle of all client connections of the gateway. */
-export class GatewayFront implements HttpFront, ClientConnections {
+export class GatewayHttpFront implements HttpFront, ClientConnections {
   isDraining = false;
   readonly #options: FrontOptions;
   readonly #clock: Clock;
@@ -64,7 +64,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
   refusal(problem: ParseProblem): GatewayResponse {
     const { activeConfig, port } = this.#options;
     port.requests?.refused('', problem.status);
-    return responseOf(problem, 'envelope', newTraceId(activeConfig.options.host.random));
+    return refusalResponseOf(problem, 'envelope', newTraceId(activeConfig.options.host.random));
   }
 
   toApp(socket: Socket, bytes: Buffer): void {

@@ -6,9 +6,9 @@ import { type RunningService, type StartOptions, startService } from '../../appl
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createLogger, type Logger } from '../../foundation/telemetry/index.ts';
 import { currentContext } from '../../network/calls/index.ts';
-import { fixedSource } from './config/index.ts';
-import { defaults } from './config/limits.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayConfigDefaults } from './config/limits.ts';
+import { gatewayService } from './service.ts';
 
 const cleanups: (() => unknown)[] = [];
 
@@ -34,7 +34,7 @@ async function serve(
     { prefix: '/down', service: 'down' },
   ];
   const definition = {
-    ...gateway(fixedSource({ routes, services })),
+    ...gatewayService(fixedConfigSource({ routes, services })),
     addresses: () => ({ up: `http://127.0.0.1:${port}`, down: 'http://127.0.0.1:1' }),
   };
   const service = await startService(definition, {
@@ -150,7 +150,7 @@ describe('gateway', () => {
     expect(headers['x-forwarded-host']).toBe(`127.0.0.1:${port}`);
     expect(headers['x-holdfast-key']).toBeUndefined();
     expect(Number(headers['x-holdfast-timeout-ms'])).toBeGreaterThan(
-      defaults.timeoutFactor * defaults.attemptTimeoutMs - 1_000,
+      gatewayConfigDefaults.timeoutFactor * gatewayConfigDefaults.attemptTimeoutMs - 1_000,
     );
     expect(headers.traceparent).not.toContain('4bf92f3577b34da6a3ce929d0e0e4736');
     expect([headers.accept, headers['x-own']]).toEqual(['text/x', 'a, b']);
@@ -209,17 +209,19 @@ describe('gateway', () => {
 
   it('returns 413 for a body above the limit', async () => {
     // The route's limit applies, not the general limit of services.
-    const { address } = await serve(telling, { limits: { bodyBytesMax: 4 * defaults.bodyBytesMax } });
+    const { address } = await serve(telling, {
+      limits: { bodyBytesMax: 4 * gatewayConfigDefaults.bodyBytesMax },
+    });
     const reply = await fetch(`${address}/up/x`, {
       method: 'POST',
-      body: 'x'.repeat(defaults.bodyBytesMax + 1),
+      body: 'x'.repeat(gatewayConfigDefaults.bodyBytesMax + 1),
     });
     expect([reply.status, await reply.json()]).toEqual([
       413,
       {
         error: {
           code: 'out_of_range',
-          message: `The body is too large: it may have ${defaults.bodyBytesMax} bytes.`,
+          message: `The body is too large: it may have ${gatewayConfigDefaults.bodyBytesMax} bytes.`,
           requestId,
         },
       },
@@ -319,7 +321,7 @@ describe('gateway', () => {
       { prefix: '/b', service: 'two' },
       { prefix: '/c', service: 'one' },
     ];
-    const definition = gateway(fixedSource({ routes }));
+    const definition = gatewayService(fixedConfigSource({ routes }));
     const service = await startService(definition, {
       host: nodeHost({ faultsAllowed: false }),
       env: { HOLDFAST_REGISTRY: `http://127.0.0.1:${port}`, LOG_LEVEL: 'silent' },

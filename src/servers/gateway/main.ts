@@ -1,7 +1,7 @@
 import { exitOnBadUsage, runService } from '../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { openGatewaySource } from './config/index.ts';
-import { gateway } from './service.ts';
+import { gatewayService } from './service.ts';
 import { readPortSharing } from './workers/port-sharing.ts';
 import { createCrossWorkerState } from './workers/sharing.ts';
 
@@ -16,4 +16,4 @@ const { workers, port, sharesPort } = exitOnBadUsage(() => readPortSharing(proce
 const host = nodeHost({ faultsAllowed: faultsAllowedBy(process.env) });
 const sharing = await createCrossWorkerState(workers, host.random);
 const workersAt = workers > 1 ? port : undefined;
-await runService(gateway(source, { sharing, workersAt }), { host, port, sharesPort });
+await runService(gatewayService(source, { sharing, workersAt }), { host, port, sharesPort });

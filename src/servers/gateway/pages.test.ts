@@ -6,8 +6,8 @@ import { startService } from '../../application/service/index.ts';
 import { RawConnection } from '../../application/service/testing/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup, instance, waitForText } from './testing/stage.ts';
 
 let folder: string;
@@ -25,7 +25,7 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-pages-'));
   addCleanup(() => rmSync(folder, { recursive: true }));
   const behind = await instance((request, response) => response.end(`service ${request.url}`));
-  const source = fixedSource({
+  const source = fixedConfigSource({
     routes: [
       { prefix: '/shop/api', service: 'shop' },
       { prefix: '/', service: 'shop' },
@@ -36,7 +36,7 @@ beforeEach(async () => {
   const write = (line: string): unknown => logged.push(line);
   const log = createLogger({ format: 'text', level: 'warn', service: 'gateway', write });
   const service = await startService(
-    { ...gateway(source), addresses: () => ({ shop: `http://127.0.0.1:${behind.port}` }) },
+    { ...gatewayService(source), addresses: () => ({ shop: `http://127.0.0.1:${behind.port}` }) },
     { host: nodeHost({ faultsAllowed: false }), env: { HOLDFAST_REGISTRY: 'none' }, log },
   );
   addCleanup(() => service.drain(100));

@@ -1,17 +1,17 @@
 import { describeError } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
-import { type FileResponse, hasPage, serveFile } from '../files/index.ts';
+import { type FileResponse, hasIndexPage, serveFile } from '../files/index.ts';
 import type { PageRules } from './config/index.ts';
 import type { FoundRoute } from './core/route-table.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
-import type { Refusal } from './refusals.ts';
+import type { GatewayRefusal } from './refusals.ts';
 
 // `getBuiltinModule` is used because importing node:http would also load Node's WebSocket and fetch client.
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 /** Serves the static pages of the gateway from disk. */
-export class Pages {
+export class StaticPageServer {
   readonly #log: Logger;
   /** The last problem logged for each folder, so that requests do not repeat it. */
   readonly #problems = new Map<string, string>();
@@ -23,7 +23,7 @@ export class Pages {
   /** Warns of pages that have not been built. */
   adopt(pages: readonly PageRules[]): void {
     this.#problems.clear();
-    for (const page of pages) if (!hasPage(page.files)) this.#unavailable(page);
+    for (const page of pages) if (!hasIndexPage(page.files)) this.#unavailable(page);
   }
 
   /** Serves a file, or returns the refusal for the caller to send. It never rejects. */
@@ -31,7 +31,7 @@ export class Pages {
     client: ClientConnection,
     page: PageRules,
     { path, isBare }: Pick<FoundRoute<unknown>, 'path' | 'isBare'>,
-  ): Promise<Refusal | undefined> {
+  ): Promise<GatewayRefusal | undefined> {
     const { head, method, target } = client.reader;
     // Without the trailing slash, a browser resolves relative links outside the prefix.
     if (isBare && /\btext\/html\b/i.test(head.valueOf('accept') ?? '')) {
@@ -51,7 +51,7 @@ export class Pages {
       return this.#unavailable(page, describeError(error));
     }
     if (response === undefined) {
-      if (!hasPage(page.files)) return this.#unavailable(page);
+      if (!hasIndexPage(page.files)) return this.#unavailable(page);
       return { status: 404, message: `There is no ${path.split('?', 1)[0]} at ${page.prefix}.` };
     }
     write(client, response);
@@ -61,7 +61,7 @@ export class Pages {
   #unavailable(
     { prefix, files }: PageRules,
     problem = `There is no page in ${files}: build it first.`,
-  ): Refusal {
+  ): GatewayRefusal {
     if (this.#problems.get(files) !== problem) this.#log.warn(problem);
     this.#problems.set(files, problem);
     const message = `The page at ${prefix} has not been built, or cannot be read: see the gateway's log.`;

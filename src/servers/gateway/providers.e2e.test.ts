@@ -5,9 +5,9 @@ import { startUnderTest } from '../../application/service/testing/index.ts';
 import { frameOf, grpcService } from '../../network/grpc/index.ts';
 import { textService } from '../../network/grpc/testing/index.ts';
 import { identityHeader } from '../../network/identity/index.ts';
-import { fixedSource } from './config/index.ts';
-import { post } from './grpc/testing/stage.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { postGrpcRequest } from './grpc/testing/stage.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup, instance } from './testing/stage.ts';
 
 const issuer = 'https://login.example/';
@@ -34,7 +34,7 @@ async function serve(alg = 'ES256', keysPath = '/keys', expected = {}) {
   });
   addCleanup(() => rpc.stop());
   const address = `http://127.0.0.1:${port}`;
-  const source = fixedSource({
+  const source = fixedConfigSource({
     routes: [
       { prefix: '/shop', service: 'shop' },
       { prefix: '/never', service: 'shop', forwardToken: false },
@@ -44,7 +44,7 @@ async function serve(alg = 'ES256', keysPath = '/keys', expected = {}) {
     auth: { jwksUrl: address + keysPath, issuer, audience: 'shop', ...expected },
   });
   const front = await startUnderTest({
-    ...gateway(source),
+    ...gatewayService(source),
     addresses: () => ({ shop: address, rpc: rpc.service.address }),
   });
   addCleanup(() => front.stop());
@@ -103,7 +103,9 @@ describe("an identity provider's token", () => {
     const session = http2.connect(front.service.address);
     addCleanup(() => session.destroy());
     const headers = { ':path': '/test.Rpc/Say', authorization: `Bearer ${token}` };
-    expect((await post(session, headers, frameOf(new Uint8Array()))).trailers?.['grpc-status']).toBe('0');
+    expect(
+      (await postGrpcRequest(session, headers, frameOf(new Uint8Array()))).trailers?.['grpc-status'],
+    ).toBe('0');
   });
 
   it('forwards a small token to the service, unless forwardToken is false', async () => {

@@ -10,10 +10,10 @@ import {
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { CallContext, type Instance, type Repeatability, runInContext } from '../../network/calls/index.ts';
 import { identityHeader } from '../../network/identity/index.ts';
-import type { ActiveConfig } from './active-config.ts';
-import { admit } from './admission.ts';
+import type { ActiveGatewayConfig } from './active-config.ts';
+import { admitGatewayRequest } from './admission.ts';
 import type { RouteRules } from './config/index.ts';
-import { type Client, hashKey } from './core/client.ts';
+import { balancingKeyOf, type ClientIdentity } from './core/client.ts';
 import { corsFields } from './core/cors.ts';
 import type { FoundRoute } from './core/route-table.ts';
 import { eventSourceRetryResponse } from './event-source.ts';
@@ -23,8 +23,14 @@ import { type ForwardingObserver, RequestForwarder } from './forward/forwarding.
 import { droppedFromRequests, requestHeadersDroppedWithToken } from './forward/headers.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
 import { clientOriginOf } from './forwarded.ts';
-import { badCredentials, callFailed, noCredentials, type Refusal, responseOf } from './refusals.ts';
-import type { ServiceLoad } from './service-load.ts';
+import {
+  badCredentials,
+  failedCallRefusal,
+  type GatewayRefusal,
+  noCredentials,
+  refusalResponseOf,
+} from './refusals.ts';
+import type { ServiceLoadTracker } from './service-load.ts';
 import { type AuthenticatedUser, bearerToken, shouldDropBearerToken } from './users.ts';
 
 /**
@@ -32,11 +38,11 @@ import { type AuthenticatedUser, bearerToken, shouldDropBearerToken } from './us
  * is forwarded.
  */
 export class ProxiedRequest implements ForwardingObserver {
-  readonly #activeConfig: ActiveConfig;
+  readonly #activeConfig: ActiveGatewayConfig;
   readonly #client: ClientConnection;
   readonly #found: FoundRoute<RouteRules>;
   readonly #requests: RequestTelemetry | undefined;
-  readonly #load: ServiceLoad;
+  readonly #load: ServiceLoadTracker;
   /** The trace starts here. The gateway's responses, log lines and services identify the request by it. */
   readonly #context: CallContext;
   readonly #beganAtMs: number;
@@ -46,7 +52,7 @@ export class ProxiedRequest implements ForwardingObserver {
   #eventsSinceMs: number | undefined;
 
   constructor(
-    activeConfig: ActiveConfig,
+    activeConfig: ActiveGatewayConfig,
     client: ClientConnection,
     found: FoundRoute<RouteRules>,
     requests: RequestTelemetry | undefined,
@@ -125,7 +131,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const client = this.#client;
     const origin = clientOriginOf(client, this.#activeConfig.isTrusted(client.address), this.#found.prefix);
     const who = { address: addressKey(origin.address), user: user?.identity.user };
-    const admitted = admit(this.#activeConfig, this.#route, who, client.reader.head);
+    const admitted = admitGatewayRequest(this.#activeConfig, this.#route, who, client.reader.head);
     if (typeof admitted !== 'string') {
       this.#refuse(admitted);
       return;
@@ -148,7 +154,7 @@ export class ProxiedRequest implements ForwardingObserver {
     return coordinator.headerLine({ target, errors, user, isLab, params, revokedUser: this.#revokedUser });
   }
 
-  #forward(who: Client, lines: string, responseLines: string): void {
+  #forward(who: ClientIdentity, lines: string, responseLines: string): void {
     const client = this.#client;
     const { reader } = client;
     const { head, method } = reader;
@@ -196,7 +202,7 @@ export class ProxiedRequest implements ForwardingObserver {
       attemptTimeoutMs: route.isAttemptTimeoutSoft ? undefined : route.attemptTimeoutMs,
       patienceMs: route.attemptTimeoutMs,
       attemptsMax: route.attemptsMax,
-      key: hashKey(route.hashBy, who, head, this.#found.params),
+      key: balancingKeyOf(route.hashBy, who, head, this.#found.params),
       context: this.#context,
     });
   }
@@ -218,13 +224,13 @@ export class ProxiedRequest implements ForwardingObserver {
       : formatHeaderLines(corsFields(cors, this.#client.reader.head.valueOf('origin')));
   }
 
-  #refuse(refused: Refusal): void {
+  #refuse(refused: GatewayRefusal): void {
     if (this.#client.isClosed) return;
     const lines = (refused.lines ?? '') + this.#corsLines();
     this.#count(refused.status);
     this.#client.respond(
       eventSourceRetryResponse(this.#client, { ...refused, lines }) ??
-        responseOf({ ...refused, lines }, this.#route.errors, this.#context.trace.traceId),
+        refusalResponseOf({ ...refused, lines }, this.#route.errors, this.#context.trace.traceId),
     );
   }
 
@@ -249,7 +255,7 @@ export class ProxiedRequest implements ForwardingObserver {
     if (isShed) this.#log(() => this.#activeConfig.shedLog.write('error', this.#route.service, fields));
     else this.#log((log) => log.error(fields));
 
-    this.#refuse(callFailed(error, { label, instance: instance ?? upstream.instances[0], wasSent }));
+    this.#refuse(failedCallRefusal(error, { label, instance: instance ?? upstream.instances[0], wasSent }));
   }
 
   /** Frees the in-flight slot, so that open event streams do not use up the service's capacity. */

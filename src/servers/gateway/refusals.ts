@@ -8,7 +8,7 @@ import type { GatewayResponse } from './forward/own-response.ts';
 export type ErrorStyle = 'envelope' | 'detail';
 
 /** An error in both styles. The exact text of `detail` is a contract with older clients. */
-export interface Refusal {
+export interface GatewayRefusal {
   readonly status: number;
   readonly message: string;
   readonly detail?: string | undefined;
@@ -20,27 +20,27 @@ export interface Refusal {
   readonly code?: string | undefined;
 }
 
-export const noCredentials: Refusal = {
+export const noCredentials: GatewayRefusal = {
   status: 401,
   message: 'This needs a token: send it as "Authorization: Bearer <token>".',
   detail: 'No auth. credentials provided.',
   lines: 'www-authenticate: Bearer\r\n',
 };
 
-export const badCredentials: Refusal = {
+export const badCredentials: GatewayRefusal = {
   status: 401,
   message: 'The token is not valid, or not any more: sign in again.',
   detail: 'Invalid auth. credentials.',
   lines: 'www-authenticate: Bearer error="invalid_token"\r\n',
 };
 
-export function tooManyRequests(retryAfterS: number, lines: string): Refusal {
+export function tooManyRequests(retryAfterS: number, lines: string): GatewayRefusal {
   const message = `Too many requests: the next one is welcome in ${retryAfterS} s.`;
   return { status: 429, message, detail: 'Too many requests.', retryAfterS, lines };
 }
 
 /** `label` is the service's name in error messages. */
-export function serviceAtCapacity(label: string): Refusal {
+export function serviceAtCapacity(label: string): GatewayRefusal {
   const message = `${label} has no capacity for more: try again in a moment.`;
   return { status: 503, message, retryAfterS: 1 };
 }
@@ -55,7 +55,10 @@ export interface FailedCall {
   readonly wasSent: boolean;
 }
 
-export function callFailed(error: HoldfastError, { label, instance, wasSent }: FailedCall): Refusal {
+export function failedCallRefusal(
+  error: HoldfastError,
+  { label, instance, wasSent }: FailedCall,
+): GatewayRefusal {
   const { status, code, message, retryAfterS } = toErrorResponse(asGatewayError(error));
   const address = instance === undefined ? label : authorityOf(instance);
   const base = { status, code, message, retryAfterS };
@@ -68,7 +71,11 @@ export function callFailed(error: HoldfastError, { label, instance, wasSent }: F
   return { ...base, detail, retryAfterS: retryAfterS ?? 1 };
 }
 
-export function responseOf(refused: Refusal, style: ErrorStyle, requestId: string): GatewayResponse {
+export function refusalResponseOf(
+  refused: GatewayRefusal,
+  style: ErrorStyle,
+  requestId: string,
+): GatewayResponse {
   const { status, message, detail = message, retryAfterS, lines = '' } = refused;
   const { code } = refused.code === undefined ? refusal(status, message) : refused;
   const retry = retryAfterS === undefined ? '' : `retry-after: ${retryAfterS}\r\n`;

@@ -8,9 +8,9 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { createCalls, currentContext, fixedDiscovery, instanceAt } from '../../network/calls/index.ts';
 import { checkLinearizable, registerModel } from '../../verification/checkers/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
-import { addCleanup, instance, registryOf } from './testing/stage.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
+import { addCleanup, instance, startRegistryWith } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
@@ -42,8 +42,11 @@ async function throughGateway(ports, { idempotent, attemptTimeoutMs }) {
   const services = {
     register: { eject: false, idempotent: idempotent ? ['PUT /*', 'DELETE /value'] : [] },
   };
-  const env = { HOLDFAST_REGISTRY: await registryOf('register', ports), LOG_LEVEL: 'silent' };
-  const running = await startService(gateway(fixedSource({ routes, services })), { host, env });
+  const env = { HOLDFAST_REGISTRY: await startRegistryWith('register', ports), LOG_LEVEL: 'silent' };
+  const running = await startService(gatewayService(fixedConfigSource({ routes, services })), {
+    host,
+    env,
+  });
   addCleanup(() => running.drain(100));
   return createFetchClient(registerApi(false), { baseUrl: running.address });
 }

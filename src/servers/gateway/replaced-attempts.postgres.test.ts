@@ -8,9 +8,9 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { currentContext } from '../../network/calls/index.ts';
 import { sql } from '../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
-import { addCleanup, registryOf } from './testing/stage.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
+import { addCleanup, startRegistryWith } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const Notes = defineApi('notes', { put: { http: 'PUT /note', idempotent: true } });
@@ -54,7 +54,11 @@ it('an attempt that the gateway has replaced stores no row, event or job', async
   const postgres = await newPostgres();
   addCleanup(() => postgres.remove());
   const { url } = postgres.place;
-  const env = { HOLDFAST_REGISTRY: await registryOf('notes', []), DATABASE_URL: url, LOG_LEVEL: 'silent' };
+  const env = {
+    HOLDFAST_REGISTRY: await startRegistryWith('notes', []),
+    DATABASE_URL: url,
+    LOG_LEVEL: 'silent',
+  };
   const start = async (service) => {
     const running = await startService(service, { host, env });
     addCleanup(() => running.drain(100));
@@ -63,7 +67,7 @@ it('an attempt that the gateway has replaced stores no row, event or job', async
   await start(notes);
   await start(notes);
   const routes = [{ prefix: '/', service: 'notes', idempotent: true, keepLateAttempts: true }];
-  const { address } = await start(gateway(fixedSource({ routes })));
+  const { address } = await start(gatewayService(fixedConfigSource({ routes })));
 
   expect((await fetch(`${address}/note`, { method: 'PUT' })).status).toBe(204);
   expect((await attempts[0]).map(({ reason }) => reason?.code)).toEqual(writes.map(() => 'cancelled'));

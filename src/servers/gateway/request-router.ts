@@ -1,21 +1,21 @@
 import { internalPrefix, type RequestTelemetry } from '../../application/service/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
-import { type ActiveConfig, leadsToService } from './active-config.ts';
+import { type ActiveGatewayConfig, leadsToService } from './active-config.ts';
 import { preflightFields } from './core/cors.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
 import { ProxiedRequest } from './proxied-request.ts';
-import { type Refusal, responseOf } from './refusals.ts';
+import { type GatewayRefusal, refusalResponseOf } from './refusals.ts';
 
-type Found = ReturnType<ActiveConfig['table']['find']>;
+type Found = ReturnType<ActiveGatewayConfig['table']['find']>;
 type Unrouted = Exclude<Found, { kind: 'route' }>;
 
 /** Routes each request, and sends an error response if no route matches. */
 export class RequestRouter {
-  readonly #activeConfig: ActiveConfig;
+  readonly #activeConfig: ActiveGatewayConfig;
   readonly #requests: RequestTelemetry | undefined;
 
-  constructor(activeConfig: ActiveConfig, requests: RequestTelemetry | undefined) {
+  constructor(activeConfig: ActiveGatewayConfig, requests: RequestTelemetry | undefined) {
     this.#activeConfig = activeConfig;
     this.#requests = requests;
   }
@@ -34,9 +34,11 @@ export class RequestRouter {
     }
   }
 
-  #refuse(client: ClientConnection, refused: Refusal): void {
+  #refuse(client: ClientConnection, refused: GatewayRefusal): void {
     this.#requests?.refused(client.reader.method, refused.status);
-    client.respond(responseOf(refused, 'envelope', newTraceId(this.#activeConfig.options.host.random)));
+    client.respond(
+      refusalResponseOf(refused, 'envelope', newTraceId(this.#activeConfig.options.host.random)),
+    );
   }
 
   /** Responds to a CORS preflight. Returns false if the gateway does not handle this one. */
@@ -60,7 +62,7 @@ function hidingInternal(found: Found): Found {
   return isInternal ? { kind: 'no-route' } : found;
 }
 
-function astray({ reader }: ClientConnection, found: Unrouted): Refusal {
+function astray({ reader }: ClientConnection, found: Unrouted): GatewayRefusal {
   const path = reader.target.split('?', 1)[0]?.slice(0, 200);
   if (found.kind === 'bad-path') return { status: 400, message: found.message };
   if (found.kind === 'no-route') return { status: 404, message: `No route leads to ${path}.` };

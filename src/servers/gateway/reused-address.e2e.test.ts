@@ -6,8 +6,8 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { startService } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { fixedDiscovery } from '../../network/calls/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup, instance } from './testing/stage.ts';
 
 it.each([421, 404])(
@@ -28,7 +28,7 @@ it.each([421, 404])(
       routes: [{ prefix: '/up', service: 'up' }],
       services: { up: { balance: 'round-robin' } },
     };
-    const service = await startService(gateway(fixedSource(config)), {
+    const service = await startService(gatewayService(fixedConfigSource(config)), {
       host: nodeHost({ faultsAllowed: false }),
       env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },
       discovery: fixedDiscovery({ up }),
@@ -72,8 +72,11 @@ it('retries gRPC calls and WebSocket handshakes when another service has the add
   }
   const start = async () => {
     const routes = [{ prefix: '/a.B', keepPrefix: true, service: 'up' }];
-    const source = fixedSource({ routes, services: { up: { balance: 'round-robin' } } });
-    const service = await startService(gateway(source), { ...options, discovery: fixedDiscovery({ up }) });
+    const source = fixedConfigSource({ routes, services: { up: { balance: 'round-robin' } } });
+    const service = await startService(gatewayService(source), {
+      ...options,
+      discovery: fixedDiscovery({ up }),
+    });
     addCleanup(() => service.drain(100));
     return service.address;
   };

@@ -5,8 +5,13 @@ import { expect, it } from 'vitest';
 import { startService } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createSigningKey, KeySet, TokenIssuer } from '../../network/identity/index.ts';
-import { fixedSource, type GatewayRules, type GatewaySource, openGatewaySource } from './config/index.ts';
-import { gateway } from './service.ts';
+import {
+  fixedConfigSource,
+  type GatewayConfigSource,
+  type GatewayRules,
+  openGatewaySource,
+} from './config/index.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup, instance } from './testing/stage.ts';
 
 it('enforces its route rules, and applies new ones when the config file changes', async () => {
@@ -20,7 +25,7 @@ it('enforces its route rules, and applies new ones when the config file changes'
   write({ prefix: '/a', methods: ['GET'] }, { prefix: '/b', rateLimit: rate, errors: 'detail' });
   const source = await openGatewaySource({ HOLDFAST_GATEWAY_CONFIG: file });
   const service = await startService(
-    { ...gateway(source), addresses: () => ({ up: `http://127.0.0.1:${port}` }) },
+    { ...gatewayService(source), addresses: () => ({ up: `http://127.0.0.1:${port}` }) },
     { host: nodeHost({ faultsAllowed: false }), env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' } },
   );
   addCleanup(() => service.drain(100));
@@ -60,12 +65,12 @@ it('serves a request whose route loses its rate limit during authentication', as
     response.end(JSON.stringify(keys.publicKeys));
   });
   const rulesWith = (terms: object): GatewayRules =>
-    fixedSource({
+    fixedConfigSource({
       routes: [{ prefix: '/up', service: 'up', auth: 'required', ...terms }],
       auth: { service: 'up' },
     }).rules;
   let change = (_rules: GatewayRules): void => {};
-  const source: GatewaySource = {
+  const source: GatewayConfigSource = {
     rules: rulesWith({ rateLimit: { perS: 1 } }),
     watch: ({ changed }) => {
       change = changed;
@@ -74,7 +79,7 @@ it('serves a request whose route loses its rate limit during authentication', as
   };
   const host = nodeHost({ faultsAllowed: false });
   const service = await startService(
-    { ...gateway(source), addresses: () => ({ up: `http://127.0.0.1:${port}` }) },
+    { ...gatewayService(source), addresses: () => ({ up: `http://127.0.0.1:${port}` }) },
     { host, env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' } },
   );
   addCleanup(() => service.drain(100));

@@ -1,16 +1,16 @@
 import type { Instance, Upstream } from '../../network/calls/index.ts';
 import type { ServiceRules } from './config/index.ts';
-import { ConcurrencyLimit, hasRoom } from './core/concurrency-limit.ts';
-import { LoadMeter } from './core/load-meter.ts';
+import { ConcurrencyLimit, isBelowConcurrencyLimit } from './core/concurrency-limit.ts';
+import { RequestRateMeter } from './core/load-meter.ts';
 
 /** Tracks the gateway's load on one service, and its remaining capacity. */
-export class ServiceLoad {
+export class ServiceLoadTracker {
   readonly upstream: Upstream;
   #rules: ServiceRules;
   #limit: ConcurrencyLimit | undefined;
   #inFlight = 0;
   /** One meter per instance address. Those of departed instances are kept, since they are few and small. */
-  #meters = new Map<string, LoadMeter>();
+  #meters = new Map<string, RequestRateMeter>();
 
   constructor(upstream: Upstream, rules: ServiceRules) {
     this.upstream = upstream;
@@ -34,7 +34,7 @@ export class ServiceLoad {
     const limit = this.#limit;
     if (share === 1 && limit === undefined) return true;
     const capacity = this.#rules.inFlightMax * this.upstream.instances.length;
-    return hasRoom(this.#inFlight, Math.min(capacity, limit?.limit ?? capacity), share);
+    return isBelowConcurrencyLimit(this.#inFlight, Math.min(capacity, limit?.limit ?? capacity), share);
   }
 
   begin(): void {
@@ -57,7 +57,7 @@ export class ServiceLoad {
     const address = `${host}:${port}`;
     let meter = this.#meters.get(address);
     if (meter === undefined) {
-      meter = new LoadMeter(loadAlertPerS);
+      meter = new RequestRateMeter(loadAlertPerS);
       this.#meters.set(address, meter);
     }
     return meter.count(nowMs) ? loadAlertPerS : undefined;

@@ -13,17 +13,17 @@ import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { ServerCall } from '../../network/grpc/index.ts';
 import { KeySet } from '../../network/identity/index.ts';
-import { ActiveConfig, leadsToService } from './active-config.ts';
-import type { GatewayRules, GatewaySource } from './config/index.ts';
+import { ActiveGatewayConfig, leadsToService } from './active-config.ts';
+import type { GatewayConfigSource, GatewayRules } from './config/index.ts';
 import { CoordinatorThread } from './coordinator/thread.ts';
 import { ConnectionPool } from './forward/pool.ts';
-import { GatewayFront } from './front.ts';
+import { GatewayHttpFront } from './front.ts';
 import { forwardGrpc } from './grpc/forward.ts';
 import { gatewayState } from './state.ts';
-import { keysPath } from './users.ts';
+import { identityKeysPath } from './users.ts';
 import { type CrossWorkerState, createCrossWorkerState } from './workers/sharing.ts';
 import { WorkerMetrics } from './workers/worker-metrics.ts';
-import { Workers } from './workers/workers.ts';
+import { GatewayWorkerPool } from './workers/workers.ts';
 
 /** Keeps revocations outside the gateway, for other copies of it and across restarts. */
 export interface RevocationStore {
@@ -48,10 +48,13 @@ export interface GatewayOptions {
 }
 
 /** Defines the gateway service, which forwards requests to services by path. */
-export function gateway(source: GatewaySource, options: GatewayOptions = {}): ServiceDefinition {
+export function gatewayService(
+  source: GatewayConfigSource,
+  options: GatewayOptions = {},
+): ServiceDefinition {
   const { rules } = source;
   const { checkEveryMs, workersAt } = options;
-  let current: ActiveConfig | undefined;
+  let current: ActiveGatewayConfig | undefined;
   return defineService({
     name: 'gateway',
     // It registers, so that services find its keys and send it revocations.
@@ -63,7 +66,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
     public: { tls: source.tls },
     async forwardGrpc({ calls }) {
       const connections = await calls.grpcConnections();
-      const activeConfig = (): ActiveConfig => must(current, 'rules, once the port is open');
+      const activeConfig = (): ActiveGatewayConfig => must(current, 'rules, once the port is open');
       return Object.assign((call: ServerCall) => forwardGrpc(call, activeConfig(), connections), {
         routes: (path: string) => leadsToService(activeConfig().table.find('POST', path)),
       });
@@ -79,14 +82,16 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
       const isLab = isLabMode(env);
       if (isLab) log.warn('AUTH=lab: any client may use every route, and say who they are.');
       for (const warning of rules.warnings) log.warn(warning);
-      const parts = { host, calls, log, keys, isLab, sharing, coordinator };
-      const activeConfig = new ActiveConfig({ ...parts, pool: new ConnectionPool(host.clock) }, rules);
+
+      const pool = new ConnectionPool(host.clock);
+      const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool };
+      const activeConfig = new ActiveGatewayConfig(parts, rules);
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
       serveWith((port) => {
-        const front = new GatewayFront({ activeConfig, port, checkEveryMs });
+        const front = new GatewayHttpFront({ activeConfig, port, checkEveryMs });
         if (workersAt === undefined) return front;
-        return new Workers({ clock: host.clock, log, sharing, port: workersAt }).join(front);
+        return new GatewayWorkerPool({ clock: host.clock, log, sharing, port: workersAt }).join(front);
       });
       let now = rules;
       app.get('/_holdfast/gateway', { onRequest: requireKey }, () => gatewayState(now, source.file));
@@ -108,14 +113,14 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
         metrics.close();
       });
       app.get('/status', status);
-      app.get(keysPath, () => keys.publicKeys);
+      app.get(identityKeysPath, () => keys.publicKeys);
       await addRevocations(app, context, { activeConfig, rules: () => now, store: options.revocations });
     },
   });
 }
 
 interface RevocationParts {
-  readonly activeConfig: ActiveConfig;
+  readonly activeConfig: ActiveGatewayConfig;
   readonly store: RevocationStore | undefined;
   rules(): GatewayRules;
 }

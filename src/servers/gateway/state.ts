@@ -1,4 +1,4 @@
-import type { ConfigFileState, GatewayRules, RateRules, RouteRules } from './config/index.ts';
+import type { ConfigFileState, GatewayRules, RateLimitRules, RouteRules } from './config/index.ts';
 
 /** The response of GET `/_holdfast/gateway`: the active config and its source. */
 export interface GatewayState {
@@ -15,7 +15,7 @@ export interface RouteState
     'name' | 'service' | 'auth' | 'timeoutMs' | 'attemptTimeoutMs' | 'attemptsMax' | 'priority'
   > {
   /** Null if the route has no rate limit. */
-  readonly rateLimit: RateRules | null;
+  readonly rateLimit: RateLimitRules | null;
 }
 
 export function gatewayState(rules: GatewayRules, file: ConfigFileState | undefined): GatewayState {

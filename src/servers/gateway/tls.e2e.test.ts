@@ -10,9 +10,9 @@ import { startUnderTest } from '../../application/service/testing/index.ts';
 import { clusterServerName } from '../../foundation/tls/index.ts';
 import { TestAuthority } from '../../foundation/tls/testing/index.ts';
 import { grpcService } from '../../network/grpc/index.ts';
-import { fixedSource } from './config/index.ts';
-import { echoHandlers, subjectService } from './grpc/testing/subject.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { echoHandlers, testGrpcService } from './grpc/testing/subject.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup } from './testing/stage.ts';
 
 const cluster = new TestAuthority('cluster CA');
@@ -38,14 +38,14 @@ async function startGateway(url: string, variables = {}) {
     { prefix: '/up', service: 'up' },
     { prefix: '/test.Subject', service: 'up', keepPrefix: true },
   ];
-  return start(gateway(fixedSource({ routes, services: { up: { url } } }, variables)));
+  return start(gatewayService(fixedConfigSource({ routes, services: { up: { url } } }, variables)));
 }
 
 /** A gateway that terminates TLS, and reaches its service with mutual TLS. */
 async function startBoth() {
   for (const [name, file] of Object.entries(cluster.mount('member'))) vi.stubEnv(name, file);
   const upstream = await start({
-    grpc: () => [grpcService(subjectService, echoHandlers as never)],
+    grpc: () => [grpcService(testGrpcService, echoHandlers as never)],
     http(app, { acceptWebSockets }) {
       app.post('/', ({ body, headers }) => ({ body, scheme: headers['x-forwarded-proto'] }));
       const sockets = new WebSocketServer({ noServer: true });

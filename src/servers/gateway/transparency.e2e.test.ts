@@ -8,8 +8,8 @@ import { describe, expect, it } from 'vitest';
 import { startUnderTest } from '../../application/service/testing/index.ts';
 import { frameOf } from '../../network/grpc/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup } from './testing/stage.ts';
 
 const hasIpv6 = Object.values(networkInterfaces()).some((all) =>
@@ -29,8 +29,8 @@ async function behindGateway(server: Server, host: string, config: Partial<Gatew
     { prefix: '/test.Echo', service: 'up', keepPrefix: true },
   ];
   const defaults = { rateLimit: false, attemptsMax: 1, timeoutMs: 15_000 } as const;
-  const source = fixedSource({ routes, defaults, services: { up: { eject: false } }, ...config });
-  const front = await startUnderTest({ ...gateway(source), addresses: () => ({ up: direct }) });
+  const source = fixedConfigSource({ routes, defaults, services: { up: { eject: false } }, ...config });
+  const front = await startUnderTest({ ...gatewayService(source), addresses: () => ({ up: direct }) });
   addCleanup(() => front.stop());
   return { direct, through: front.service.address };
 }

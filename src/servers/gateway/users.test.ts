@@ -12,8 +12,8 @@ import {
   TokenVerifier,
 } from '../../network/identity/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
-import { fixedSource } from './config/index.ts';
-import { gateway } from './service.ts';
+import { fixedConfigSource } from './config/index.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup, instance } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -37,7 +37,7 @@ async function serve(options: { readonly env?: Record<string, string>; readonly 
   };
   const address = `http://127.0.0.1:${port}`;
   const definition = {
-    ...gateway(fixedSource(config)),
+    ...gatewayService(fixedConfigSource(config)),
     addresses: () => ({ authen: address, shop: address }),
   };
   const service = await startService(definition, {

@@ -27,7 +27,7 @@ export interface AuthenticatedUser {
 }
 
 /** Where services fetch the keys that verify the gateway's identity tokens. */
-export const keysPath = '/_holdfast/identity-keys';
+export const identityKeysPath = '/_holdfast/identity-keys';
 
 /** Authenticates users by their tokens, and signs their identities for services. */
 export class UserAuthenticator {

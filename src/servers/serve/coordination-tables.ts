@@ -1,6 +1,6 @@
 import type { Host } from '../../foundation/host/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
-import { outsideContext } from '../../network/calls/serving/index.ts';
+import { outsideRequestContext } from '../../network/calls/serving/index.ts';
 import {
   type Database,
   type DatabasePlace,
@@ -53,10 +53,12 @@ export class CoordinationTables {
     const { place, ...options } = this.#options;
     const schema = { owner: coordinationOwner, migrations };
 
-    this.#opened ??= outsideContext(() => openDatabase(place, { ...options, schema })).catch((error) => {
-      this.#opened = undefined;
-      throw error;
-    });
+    this.#opened ??= outsideRequestContext(() => openDatabase(place, { ...options, schema })).catch(
+      (error) => {
+        this.#opened = undefined;
+        throw error;
+      },
+    );
     return this.#opened;
   }
 

@@ -12,7 +12,7 @@ import {
   type Instance,
   instanceAt,
 } from '../../network/calls/index.ts';
-import { outsideContext } from '../../network/calls/serving/index.ts';
+import { outsideRequestContext } from '../../network/calls/serving/index.ts';
 import { openTunnel } from '../../operations/control/index.ts';
 import type { ServePlan } from './plan.ts';
 
@@ -115,7 +115,7 @@ export class ServiceDirectory {
 
 /** A connection carries many requests, so it must not inherit the context of the one that opened it. */
 export function acceptOutsideRequest(service: ColocatedService, socket: MemorySocket): void {
-  outsideContext(() => {
+  outsideRequestContext(() => {
     socket.adoptContext();
     service.acceptLocal(socket.asSocket);
   });

@@ -84,7 +84,7 @@ export function commonVariables(all: readonly Readonly<Record<string, string>>[]
 }
 
 /** Adds variables that are not set to `process.env`, and returns a function that removes them. */
-export function exportVariables(variables: ReadonlyMap<string, string>): () => void {
+export function exportToProcessEnv(variables: ReadonlyMap<string, string>): () => void {
   const added = [...variables].filter(([name]) => process.env[name] === undefined);
   for (const [name, value] of added) process.env[name] = value;
 

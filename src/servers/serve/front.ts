@@ -3,8 +3,8 @@ import type { ServiceDefinition, Variables } from '../../application/service/ind
 import { acceptedKeys } from '../../foundation/cluster-key/index.ts';
 import { deriveSigningKey, KeySet } from '../../network/identity/index.ts';
 import { type Topology, withTrustedPeers } from '../../operations/topology/index.ts';
-import { fixedSource } from '../gateway/config/source.ts';
-import { gateway } from '../gateway/service.ts';
+import { fixedConfigSource } from '../gateway/config/source.ts';
+import { gatewayService } from '../gateway/service.ts';
 import type { ServiceDirectory } from './directory.ts';
 import type { StoredRevocations } from './revocations.ts';
 import { addTunnelEndpoint } from './tunnel-endpoint.ts';
@@ -36,7 +36,7 @@ export async function defineProcessGateway(options: FrontOptions): Promise<Servi
   const tls = topology.network?.gateway?.tls;
   const pathOf = (given: string | undefined): string | undefined =>
     given && options.hasPort ? resolve(folder, given) : undefined;
-  const source = fixedSource(
+  const source = fixedConfigSource(
     { ...config, pages },
     {
       ...variables,
@@ -52,7 +52,7 @@ export async function defineProcessGateway(options: FrontOptions): Promise<Servi
     ...(await Promise.all(otherKeys.map(deriveSigningKey))),
   ]);
   const revocations = config.auth === undefined ? undefined : options.revocations;
-  const definition = gateway(source, { keys, revocations });
+  const definition = gatewayService(source, { keys, revocations });
 
   return {
     ...definition,

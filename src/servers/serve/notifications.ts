@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { NotificationRelay } from '../../application/service/index.ts';
 import type { Timer } from '../../foundation/host/index.ts';
-import { outsideContext } from '../../network/calls/serving/index.ts';
+import { outsideRequestContext } from '../../network/calls/serving/index.ts';
 import type { Database } from '../../storage/database/index.ts';
 import type { CoordinationTables, Tables } from './coordination-tables.ts';
 import { limits } from './limits.ts';
@@ -38,8 +38,8 @@ export class StoredNotifications {
     // Topics are stored as hashes, because a topic may contain characters that a database cannot store.
     const keyOf = (topic: string): string => hash('sha256', JSON.stringify([service, topic]), 'base64url');
     return {
-      send: (topic) => outsideContext(() => this.#send(keyOf(topic))),
-      subscribe: (topic, wake) => outsideContext(() => this.#subscribe(keyOf(topic), wake)),
+      send: (topic) => outsideRequestContext(() => this.#send(keyOf(topic))),
+      subscribe: (topic, wake) => outsideRequestContext(() => this.#subscribe(keyOf(topic), wake)),
     };
   }
 

@@ -21,7 +21,7 @@ const useUp = 'or use holdfast up or holdfast run';
  * Plans the main process, or with `only` a process for separate services. Throws `failed_precondition` with a
  * line for everything in the config that cannot run this way.
  */
-export function planProcess(
+export function planServedProcess(
   topology: Topology,
   only: readonly string[],
   environment: Variables,

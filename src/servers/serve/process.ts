@@ -19,7 +19,7 @@ import { ServiceDirectory } from './directory.ts';
 import {
   commonVariables,
   configuredVariables,
-  exportVariables,
+  exportToProcessEnv,
   type ProcessSettings,
   serviceVariables,
   unusedSqliteFile,
@@ -29,7 +29,7 @@ import { limits } from './limits.ts';
 import { labelledByService } from './metrics.ts';
 import { loadDefinition } from './modules.ts';
 import { StoredNotifications } from './notifications.ts';
-import { planProcess, type ServePlan } from './plan.ts';
+import { planServedProcess, type ServePlan } from './plan.ts';
 import { StoredRevocations } from './revocations.ts';
 
 export interface ServedProcessOptions extends Pick<StartOptions, 'onBug'> {
@@ -83,7 +83,7 @@ export class ServedProcess {
   private constructor(options: ServedProcessOptions) {
     const { topology, host, dataFolder, address } = options;
     this.#options = options;
-    this.#plan = planProcess(topology, options.only ?? [], options.environment);
+    this.#plan = planServedProcess(topology, options.only ?? [], options.environment);
 
     // Without a configured cluster key, a random one is used. No client can know it, so the internal
     // endpoints refuse all clients.
@@ -131,7 +131,7 @@ export class ServedProcess {
     const { common, conflicting } = commonVariables(
       local.map((spec) => configuredVariables(spec, this.#settings)),
     );
-    this.#unexport = exportVariables(common);
+    this.#unexport = exportToProcessEnv(common);
     for (const name of conflicting) {
       const remedy = 'declare it in the env of each service, and read it from config';
       this.#log.warn({

@@ -10,7 +10,7 @@ import {
 } from '../../verification/simulator/index.ts';
 import type { CacheStatistics, FeedEvent } from './index.ts';
 import { StaleReadChecker } from './testing/ledger.ts';
-import { Origin, originName } from './testing/origin.ts';
+import { originName, SimulatedOrigin } from './testing/origin.ts';
 import { CachedReader } from './testing/reader.ts';
 
 const readers = ['one', 'two', 'three'];
@@ -32,7 +32,7 @@ class CacheSwarm implements Subject {
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
     simulation.host(originName).boot((host) => {
-      const origin = new Origin(simulation, host, this.#ledger);
+      const origin = new SimulatedOrigin(simulation, host, this.#ledger);
       this.#repeat(host.clock.setTimer.bind(host.clock), 100, () => {
         origin.write(this.#key(), () => this.#acknowledged++);
       });

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
-import { forSeeds } from '../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../foundation/std/testing/index.ts';
 import { limits } from './limits.ts';
 import {
-  decodeGrant,
+  cacheMessageKinds,
   decodeInvalidation,
+  decodeLeaseGrant,
   decodeNumber,
-  encodeGrant,
   encodeInvalidation,
+  encodeLeaseGrant,
   encodeNumber,
-  messageKinds,
 } from './wire.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe('cache invalidation messages', () => {
   it('keeps the wire format of each message', () => {
-    expect(messageKinds).toEqual({ ask: 1, grant: 2, told: 3, confirm: 4, leave: 5 });
+    expect(cacheMessageKinds).toEqual({ ask: 1, grant: 2, told: 3, confirm: 4, leave: 5 });
     expect(hex(encodeNumber(300))).toBe('ac02');
-    expect(hex(encodeGrant({ askedMs: 300, leaseMs: 1_000, number: 7 }))).toBe('ac02e80707');
+    expect(hex(encodeLeaseGrant({ askedMs: 300, leaseMs: 1_000, number: 7 }))).toBe('ac02e80707');
     expect(hex(encodeInvalidation(7, ['Tux', 'ä']))).toBe('07000354757802c3a4');
     expect(hex(encodeInvalidation(7, Array(limits.keysToldMax + 1).fill('k')))).toBe('0701');
   });
@@ -26,7 +26,7 @@ describe('cache invalidation messages', () => {
   it('round-trips each message through encoding and decoding', () => {
     expect(decodeNumber(encodeNumber(2 ** 40))).toBe(2 ** 40);
     const grant = { askedMs: 12, leaseMs: 34, number: 56 };
-    expect(decodeGrant(encodeGrant(grant))).toEqual(grant);
+    expect(decodeLeaseGrant(encodeLeaseGrant(grant))).toEqual(grant);
     const keys = ['', 'Tux', '😀/"\0'];
     expect(decodeInvalidation(encodeInvalidation(3, keys))).toEqual({ number: 3, keys });
   });
@@ -43,9 +43,9 @@ describe('cache invalidation messages', () => {
   });
 
   it('either decodes random input or throws MalformedBytes', () => {
-    forSeeds(2_000, (prng) => {
+    forEachSeed(2_000, (prng) => {
       const bytes = prng.bytes(prng.below(12));
-      for (const decode of [decodeNumber, decodeGrant, decodeInvalidation]) {
+      for (const decode of [decodeNumber, decodeLeaseGrant, decodeInvalidation]) {
         try {
           decode(bytes);
         } catch (error) {

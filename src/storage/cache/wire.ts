@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
  * The kinds of messages between a source and its subscribers. All numbers are variable-length; times are
  * whole milliseconds.
  */
-export const messageKinds = {
+export const cacheMessageKinds = {
   /** To the source: requests a lease. It carries the sender's time, which the grant echoes. */
   ask: 1,
   /** From the source: the echoed time, the lease's length, and the number of the last publication. */
@@ -33,7 +33,7 @@ export function encodeNumber(number: number): Uint8Array {
   return writer.take();
 }
 
-export function encodeGrant({ askedMs, leaseMs, number }: LeaseGrant): Uint8Array {
+export function encodeLeaseGrant({ askedMs, leaseMs, number }: LeaseGrant): Uint8Array {
   writer.varint(askedMs);
   writer.varint(leaseMs);
   writer.varint(number);
@@ -58,7 +58,7 @@ export function decodeNumber(payload: Uint8Array): number {
   return number;
 }
 
-export function decodeGrant(payload: Uint8Array): LeaseGrant {
+export function decodeLeaseGrant(payload: Uint8Array): LeaseGrant {
   const reader = new ByteReader(payload);
   const grant = { askedMs: reader.varint(), leaseMs: reader.varint(), number: reader.varint() };
   reader.end();

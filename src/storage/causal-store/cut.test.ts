@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
-import { addressOf, Cluster, tokenOf } from './testing/cluster.ts';
+import { addressOf, CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
 
 /** Runs until the replica hears from every peer again, and returns the time of each contact by address. */
-function contactsOf(cluster: Cluster, name: string): Map<string, number> {
+function contactsOf(cluster: CausalStoreTestCluster, name: string): Map<string, number> {
   const contacts = new Map<string, number>();
   const { exchange } = cluster.store(name).replica;
   cluster.until(() => {
@@ -15,7 +15,7 @@ function contactsOf(cluster: Cluster, name: string): Map<string, number> {
   return contacts;
 }
 
-function cutFor(cluster: Cluster, name: string, ms: number): void {
+function cutFor(cluster: CausalStoreTestCluster, name: string, ms: number): void {
   const cut = cluster.isolate(name);
   cluster.runFor(ms);
   cut.mend();
@@ -25,11 +25,11 @@ describe('after a partition heals', () => {
   const seeds = Array.from({ length: 8 }, (_, index) => index + 1);
 
   it.each(seeds)('missed writes arrive between 2.5 s and 5 s after contact (seed %d)', (seed) => {
-    const cluster = Cluster.ready(3, { seed });
+    const cluster = CausalStoreTestCluster.ready(3, { seed });
     const beganMs = cluster.nowMs;
     const cut = cluster.isolate('r3');
     cluster.runFor(1_500);
-    const token = tokenOf(cluster.put('r1', 'a', seed));
+    const token = causalTokenOf(cluster.put('r1', 'a', seed));
     cluster.runFor(seed * 500);
     cut.mend();
     const contacts = contactsOf(cluster, 'r3');
@@ -52,7 +52,7 @@ describe('after a partition heals', () => {
   });
 
   it('replication resumes at once after a partition of less than 750 ms', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     const cut = cluster.isolate('r3');
     cluster.put('r1', 'a', 1);
     cluster.runFor(300);
@@ -63,7 +63,7 @@ describe('after a partition heals', () => {
   });
 
   it('a paused replica waits for the same healing delay as a partitioned one', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     cluster.host('r3').pause();
     cluster.runFor(1_200);
     cluster.put('r1', 'a', 1);
@@ -76,14 +76,14 @@ describe('after a partition heals', () => {
   });
 
   it('both sides of a partition serve reads and writes whose token is covered', () => {
-    const cluster = Cluster.ready(3);
-    const token = tokenOf(cluster.put('r1', 'a', 1));
+    const cluster = CausalStoreTestCluster.ready(3);
+    const token = causalTokenOf(cluster.put('r1', 'a', 1));
     cluster.untilEqual();
     cluster.isolate('r3');
     cluster.runFor(1_000);
     const mine = cluster.put('r3', 'b', 2, token);
     expect(mine).toMatchObject({ kind: 'created' });
-    expect(cluster.get('r3', 'b', tokenOf(mine))).toMatchObject({ kind: 'found' });
+    expect(cluster.get('r3', 'b', causalTokenOf(mine))).toMatchObject({ kind: 'found' });
     expect(cluster.put('r1', 'b', 3, token)).toMatchObject({ kind: 'created' });
   });
 });
@@ -91,7 +91,7 @@ describe('after a partition heals', () => {
 describe('the view', () => {
   it('the view drops a crashed replica within 6 s without revoking its membership', () => {
     for (const kind of ['process', 'power'] as const) {
-      const cluster = Cluster.ready(3);
+      const cluster = CausalStoreTestCluster.ready(3);
       cluster.runFor(2_000);
       cluster.host('r3').crash(kind);
       const living = ['r1', 'r2'].map(addressOf);
@@ -102,7 +102,7 @@ describe('the view', () => {
   });
 
   it('the view includes a new or restarted replica within 3 s', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     cluster.boot('r4', [...cluster.names, 'r4']);
     const everybody = [...cluster.names, 'r4'].map(addressOf);
     cluster.until(() => cluster.store('r1').view().includes(addressOf('r4')), 'r4 is in the view', 3_000);
@@ -119,7 +119,7 @@ describe('the view', () => {
   });
 
   it('the view includes listed members that were never seen until the startup grace period ends', () => {
-    const cluster = new Cluster(0);
+    const cluster = new CausalStoreTestCluster(0);
     cluster.boot('r1', ['r1', 'r2']);
     cluster.until(() => cluster.isUp('r1'), 'it is up');
     expect(cluster.store('r1').view()).toEqual(['r1', 'r2'].map(addressOf));
@@ -128,12 +128,12 @@ describe('the view', () => {
   });
 
   it('the view excludes a replica removed by a peer that had no direct contact since its restart', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     const cut = cluster.simulation.partition(['r1'], ['r2']);
     cluster.runFor(3_000);
     cluster.host('r1').crash('process');
     cluster.restart('r1');
-    const written = tokenOf(cluster.put('r1', 'a', 1));
+    const written = causalTokenOf(cluster.put('r1', 'a', 1));
     cluster.until(() => cluster.get('r2', 'a', written).kind === 'found', 'r2 hears of it through r3');
     expect(cluster.changeView('r2', 'r1', false)).toEqual({ kind: 'changed' });
     cut.mend();
@@ -144,8 +144,8 @@ describe('the view', () => {
   });
 
   it('the view includes a replica that was down while all others lost their disks and rejoined', () => {
-    const cluster = Cluster.ready(3);
-    const early = tokenOf(cluster.put('r3', 'early', 1, '', 3));
+    const cluster = CausalStoreTestCluster.ready(3);
+    const early = causalTokenOf(cluster.put('r3', 'early', 1, '', 3));
     cluster.host('r3').crash('process');
     for (const name of ['r2', 'r1']) {
       cluster.runFor(3_000);
@@ -154,9 +154,9 @@ describe('the view', () => {
       cluster.restart(name);
       cluster.until(() => cluster.eventsOf(name, 'snapshot-taken').length > 0, `${name} is in again`);
     }
-    const late = tokenOf(cluster.put('r1', 'late', 1));
+    const late = causalTokenOf(cluster.put('r1', 'late', 1));
     cluster.restart('r3');
-    const only = tokenOf(cluster.put('r3', 'only', 1));
+    const only = causalTokenOf(cluster.put('r3', 'only', 1));
     cluster.until(() => cluster.get('r3', 'late', late).kind === 'found', 'r3 is in again', 5_000);
     cluster.until(() => cluster.get('r1', 'only', only).kind === 'found', 'what r3 wrote alone is there');
     expect(cluster.get('r1', 'early', early).kind).toBe('found');
@@ -165,11 +165,11 @@ describe('the view', () => {
   });
 
   it('the view includes a joiner that first contacted a removed replica', () => {
-    const cluster = Cluster.ready(3, { seed: 2 });
+    const cluster = CausalStoreTestCluster.ready(3, { seed: 2 });
     cluster.runFor(2_000);
     cluster.changeView('r2', 'r1', false);
     cluster.until(() => cluster.eventsOf('r1', 'fenced').length > 0, 'r1 is told');
-    const written = tokenOf(cluster.put('r2', 'a', 1));
+    const written = causalTokenOf(cluster.put('r2', 'a', 1));
     cluster.boot('r4', ['r1', 'r2', 'r3', 'r4']);
     cluster.until(() => cluster.isUp('r4'), 'r4 is up');
     cluster.until(() => cluster.get('r4', 'a', written).kind === 'found', 'r4 has what the members have');
@@ -177,7 +177,7 @@ describe('the view', () => {
   });
 
   it('the view excludes a replica that an operator removed until it is added again', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'changed' });
     expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'unchanged' });
     cluster.until(() => cluster.eventsOf('r3', 'fenced').length > 0, 'r3 is told');
@@ -186,15 +186,18 @@ describe('the view', () => {
     expect(cluster.store('r2').view()).toEqual(['r1', 'r2'].map(addressOf));
     // Each peer repeats the verdict on every connection, so the report is rate-limited.
     expect(cluster.eventsOf('r3', 'fenced').length).toBe(2);
-    expect(cluster.get('r2', 'a', tokenOf(written))).toEqual({ kind: 'uncovered' });
+    expect(cluster.get('r2', 'a', causalTokenOf(written))).toEqual({ kind: 'uncovered' });
     expect(cluster.changeView('r2', 'r3', true)).toEqual({ kind: 'changed' });
-    cluster.until(() => cluster.get('r2', 'a', tokenOf(written)).kind === 'found', 'its write is back');
+    cluster.until(
+      () => cluster.get('r2', 'a', causalTokenOf(written)).kind === 'found',
+      'its write is back',
+    );
     expect(cluster.store('r1').view()).toEqual(['r1', 'r2', 'r3'].map(addressOf));
   });
 });
 
 it('replicas converge after a partition', () => {
-  const cluster = Cluster.ready(3);
+  const cluster = CausalStoreTestCluster.ready(3);
   cutFor(cluster, 'r2', 3_000);
   cluster.put('r2', 'a', 1);
   cluster.untilEqual();
@@ -202,7 +205,7 @@ it('replicas converge after a partition', () => {
 });
 
 it('keeps a tombstone until all members know of the removal of a replica with an older write', () => {
-  const cluster = Cluster.ready(3, { seed: 2 });
+  const cluster = CausalStoreTestCluster.ready(3, { seed: 2 });
   cluster.put('r1', 'k', 'old');
   cluster.untilEqual();
   const alone = cluster.isolate('r3');

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { calm } from '../../verification/simulator/index.ts';
 import { limits } from './limits.ts';
-import { Cluster, tokenOf } from './testing/cluster.ts';
+import { CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
 
 /** Returns the text of a replica's file, or undefined if it does not exist. */
-function fileOf(cluster: Cluster, name: string, path: string): string | undefined {
+function fileOf(cluster: CausalStoreTestCluster, name: string, path: string): string | undefined {
   let text: string | undefined;
   let isRead = false;
   const { disk } = cluster.host(name);
@@ -24,7 +24,7 @@ function fileOf(cluster: Cluster, name: string, path: string): string | undefine
   return text;
 }
 
-function namesIn(cluster: Cluster, name: string, folder: string): readonly string[] {
+function namesIn(cluster: CausalStoreTestCluster, name: string, folder: string): readonly string[] {
   let names: readonly string[] | undefined;
   cluster.host(name).disk.list(folder, (listed) => {
     names = listed.ok ? listed.value : [];
@@ -33,7 +33,7 @@ function namesIn(cluster: Cluster, name: string, folder: string): readonly strin
   return names ?? [];
 }
 
-function removeFile(cluster: Cluster, name: string, path: string): void {
+function removeFile(cluster: CausalStoreTestCluster, name: string, path: string): void {
   let isGone = false;
   const { disk } = cluster.host(name);
   disk.remove(path, () =>
@@ -47,15 +47,15 @@ function removeFile(cluster: Cluster, name: string, path: string): void {
 const journalBytesMin = 1024 * 1024;
 
 /** Returns a single-replica store whose journal is compacted at a small size. */
-function shortLived(): Cluster {
+function shortLived(): CausalStoreTestCluster {
   const store = { members: [], segmentBytes: 8 * 1024 * 1024, buffers: { journalBytesMin } };
-  const cluster = new Cluster(1, { store });
+  const cluster = new CausalStoreTestCluster(1, { store });
   cluster.until(() => cluster.isUp('r1'), 'it is up');
   return cluster;
 }
 
 /** Writes `keys` keys, each a third of the compaction threshold in size, and pauses after each. */
-function writeKeys(cluster: Cluster, keys: number, word: string): void {
+function writeKeys(cluster: CausalStoreTestCluster, keys: number, word: string): void {
   for (let key = 0; key < keys; key++) {
     cluster.put('r1', `k${key}`, word.padEnd(journalBytesMin / 3, 'x'));
     cluster.runFor(1_500);
@@ -64,7 +64,7 @@ function writeKeys(cluster: Cluster, keys: number, word: string): void {
 
 describe('a full disk', () => {
   it('a full disk refuses writes but serves reads, and recovers when space is freed', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     cluster.put('r1', 'a', 1);
     cluster.untilEqual();
     cluster.host('r3').setDiskFull(true);
@@ -77,7 +77,7 @@ describe('a full disk', () => {
     expect(cluster.put('r3', 'c', 1)).toEqual({ kind: 'refused', why: 'full' });
     expect(cluster.changeView('r3', 'r1', false)).toEqual({ kind: 'refused', why: 'full' });
     expect(cluster.get('r3', 'a')).toMatchObject({ kind: 'found' });
-    const meanwhile = tokenOf(cluster.put('r1', 'd', 4));
+    const meanwhile = causalTokenOf(cluster.put('r1', 'd', 4));
     cluster.runFor(5_000);
     cluster.host('r3').setDiskFull(false);
     cluster.until(() => cluster.put('r3', 'c', 1).kind !== 'refused', 'it writes again', 10_000);
@@ -88,7 +88,7 @@ describe('a full disk', () => {
 
 describe('a journal', () => {
   it('a journal restores all writes after a process crash or a power loss', () => {
-    const cluster = Cluster.ready(1);
+    const cluster = CausalStoreTestCluster.ready(1);
     for (const kind of ['process', 'power'] as const) {
       for (let index = 0; index < 20; index++) cluster.put('r1', `k${index}`, `${kind} ${index}`);
       cluster.delete('r1', 'k3');
@@ -103,7 +103,7 @@ describe('a journal', () => {
     const cluster = shortLived();
     writeKeys(cluster, 5, 'first');
     expect(cluster.eventsOf('r1', 'snapshot')).toMatchObject([{ bytes: expect.any(Number) }]);
-    const token = tokenOf(cluster.put('r1', 'behind', 'it'));
+    const token = causalTokenOf(cluster.put('r1', 'behind', 'it'));
     cluster.host('r1').crash('power');
     cluster.restart('r1');
     expect(cluster.get('r1', 'behind', token)).toMatchObject({ value: '"it"' });
@@ -145,7 +145,7 @@ describe('a journal', () => {
   it('a journal keeps a delete made during compaction and collects its tombstone afterwards', () => {
     const store = { members: [], segmentBytes: 64 * 1024 * 1024, buffers: { journalBytesMin: 15_000_000 } };
     const profile = { ...calm, disk: { ...calm.disk, latencyMsMin: 80, latencyMsMax: 80 } };
-    const cluster = new Cluster(1, { store, profile });
+    const cluster = new CausalStoreTestCluster(1, { store, profile });
     cluster.until(() => cluster.isUp('r1'), 'it is up');
     for (let key = 0; key < 200; key++) cluster.put('r1', `k${key}`, 'x'.repeat(80_000));
     cluster.runFor(1_200);
@@ -159,8 +159,8 @@ describe('a journal', () => {
   });
 
   it('a journal is recovered from the peers after the disk is replaced', () => {
-    const cluster = Cluster.ready(3);
-    const token = tokenOf(cluster.put('r1', 'a', 1, '', 3));
+    const cluster = CausalStoreTestCluster.ready(3);
+    const token = causalTokenOf(cluster.put('r1', 'a', 1, '', 3));
     cluster.host('r3').crash('power');
     cluster.host('r3').replaceDisk();
     cluster.restart('r3');
@@ -171,7 +171,7 @@ describe('a journal', () => {
 
 describe('the quarantine file', () => {
   it('the quarantine file has one line per write and is not recreated on restart once it is deleted', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     cluster.put('r1', 'a', 1);
     cluster.untilEqual();
     const cut = cluster.isolate('r3');

@@ -70,7 +70,7 @@ const golden = [
 describe('messages between replicas', () => {
   it('messages keep their numeric kinds', () => {
     expect(messages.messageKinds).toEqual({ greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 });
-    expect(messages.snapshotStream).toBe(1);
+    expect(messages.snapshotStreamKind).toBe(1);
   });
 
   it.each(golden)('messages match the golden encoding: %s', (_, message, bytes, decode, expected) => {

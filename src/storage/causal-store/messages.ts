@@ -8,10 +8,10 @@ import { readDot, readVector, wireVersion, writeDot, writeVector } from './wire.
 export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
 
 /** The only kind of stream, which carries a snapshot. */
-export const snapshotStream = 1;
+export const snapshotStreamKind = 1;
 
 /** The sender's identity and applied vector. It is the first message, and is repeated when either changes. */
-export interface Greeting {
+export interface PeerGreeting {
   readonly group: number;
   readonly address: string;
   readonly node: string;
@@ -62,7 +62,7 @@ export interface RecordsMessage {
 const judgements = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
 const writer = new ByteWriter();
 
-export function encodeGreeting(greeting: Greeting): Uint8Array {
+export function encodeGreeting(greeting: PeerGreeting): Uint8Array {
   writer.varint(wireVersion);
   writer.varint(greeting.group);
   writer.text(greeting.address);
@@ -74,7 +74,7 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
 }
 
 /** Returns undefined for a greeting of another format version, without reading the rest. */
-export function decodeGreeting(bytes: Uint8Array): Greeting | undefined {
+export function decodeGreeting(bytes: Uint8Array): PeerGreeting | undefined {
   const reader = new ByteReader(bytes);
   if (reader.varint() !== wireVersion) return undefined;
   const greeting = {

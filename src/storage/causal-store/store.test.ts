@@ -2,12 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../verification/simulator/index.ts';
 import { type CausalStore, openCausalStore, type StoreResult } from './index.ts';
 import { limits } from './limits.ts';
-import { Cluster, tokenOf } from './testing/cluster.ts';
+import { CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
 import { testId } from './testing/records.ts';
-import { encodeToken } from './token.ts';
+import { encodeCausalToken } from './token.ts';
 
 /** Returns the duration and the result of a request. */
-function timed(cluster: Cluster, ask: () => StoreResult): { ms: number; answer: StoreResult } {
+function timed(
+  cluster: CausalStoreTestCluster,
+  ask: () => StoreResult,
+): { ms: number; answer: StoreResult } {
   const beganMs = cluster.nowMs;
   const answer = ask();
   return { ms: cluster.nowMs - beganMs, answer };
@@ -15,10 +18,10 @@ function timed(cluster: Cluster, ask: () => StoreResult): { ms: number; answer: 
 
 describe('a store of three replicas', () => {
   it('makes a write on one replica visible on all of them', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     const written = cluster.put('r1', 'a', { n: 1 });
     expect(written).toMatchObject({ kind: 'created', isReplicated: true });
-    const token = tokenOf(written);
+    const token = causalTokenOf(written);
     for (const name of cluster.names) {
       cluster.until(() => cluster.get(name, 'a', token).kind === 'found', `${name} has it`);
       expect(cluster.get(name, 'a', token)).toEqual({ kind: 'found', value: '{"n":1}', token });
@@ -26,12 +29,12 @@ describe('a store of three replicas', () => {
     expect(cluster.put('r2', 'a', 2, token)).toMatchObject({ kind: 'replaced' });
     const deleted = cluster.delete('r2', 'a', token);
     expect(deleted).toMatchObject({ kind: 'deleted' });
-    expect(cluster.delete('r2', 'a', tokenOf(deleted))).toMatchObject({ kind: 'absent' });
-    expect(cluster.get('r2', 'a', tokenOf(deleted))).toMatchObject({ kind: 'absent' });
+    expect(cluster.delete('r2', 'a', causalTokenOf(deleted))).toMatchObject({ kind: 'absent' });
+    expect(cluster.get('r2', 'a', causalTokenOf(deleted))).toMatchObject({ kind: 'absent' });
   });
 
   it('lists keys by prefix, page by page', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     for (const key of ['b/1', 'a/2', 'a/1', 'a/3', 'c']) cluster.put('r1', key, 0);
     cluster.delete('r1', 'a/3', '');
     const store = cluster.store('r1');
@@ -41,9 +44,9 @@ describe('a store of three replicas', () => {
   });
 
   it('waits 50 ms for the dependencies of a token, then responds with uncovered', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     const cut = cluster.isolate('r3');
-    const token = tokenOf(cluster.put('r1', 'a', 1));
+    const token = causalTokenOf(cluster.put('r1', 'a', 1));
     for (const ask of [
       () => cluster.get('r3', 'a', token),
       () => cluster.put('r3', 'a', 2, token),
@@ -64,9 +67,9 @@ describe('a store of three replicas', () => {
   });
 
   it('resumes a waiting request as soon as its dependencies arrive', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     cluster.simulation.clog('r1', 'r3', 30);
-    const token = tokenOf(cluster.put('r1', 'a', 1));
+    const token = causalTokenOf(cluster.put('r1', 'a', 1));
     const { ms, answer } = timed(cluster, () => cluster.get('r3', 'a', token));
     expect(answer).toMatchObject({ kind: 'found', value: '1' });
     expect(ms).toBeGreaterThan(5);
@@ -74,36 +77,41 @@ describe('a store of three replicas', () => {
   });
 
   it('responds with uncovered to a forged token of any size, without throwing', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     cluster.put('r1', 'a', 1);
     const dots = Array.from({ length: limits.tokenEntriesMax }, (_, index) => ({
       origin: index.toString(16).padStart(16, '0'),
       sequence: 2 ** 52,
     }));
-    const large = encodeToken(0, dots);
+    const large = encodeCausalToken(0, dots);
     expect(timed(cluster, () => cluster.get('r1', 'a', large))).toMatchObject({
       answer: { kind: 'uncovered' },
     });
     const stampBefore = cluster.store('r1').replica.ledger.state.stampMax;
-    for (const token of ['x', 'A'.repeat(1024 * 1024), `${large}AA`, encodeToken(9, dots.slice(0, 2))]) {
+    for (const token of [
+      'x',
+      'A'.repeat(1024 * 1024),
+      `${large}AA`,
+      encodeCausalToken(9, dots.slice(0, 2)),
+    ]) {
       const { ms, answer } = timed(cluster, () => cluster.put('r1', 'a', 2, token));
       expect([answer, ms]).toEqual([{ kind: 'uncovered' }, 0]);
     }
     expect(cluster.store('r1').replica.ledger.state.stampMax).toBe(stampBefore);
     expect(cluster.get('r1', 'a')).toMatchObject({ value: '1' });
-    expect(cluster.get('r1', 'a', encodeToken(0, [{ origin: testId('0'), sequence: 1 }]))).toEqual({
+    expect(cluster.get('r1', 'a', encodeCausalToken(0, [{ origin: testId('0'), sequence: 1 }]))).toEqual({
       kind: 'uncovered',
     });
   });
 
   it('rejects a view change with an invalid address', () => {
-    const store = Cluster.ready(1).store('r1');
+    const store = CausalStoreTestCluster.ready(1).store('r1');
     expect(() => store.changeView('r 2:8090', true, () => {})).toThrow(/host:port/);
     expect(store.members).toBe(1);
   });
 
   it('rejects oversized keys and values and unpaired surrogates synchronously', () => {
-    const store = Cluster.ready(1).store('r1');
+    const store = CausalStoreTestCluster.ready(1).store('r1');
     const ignore = (): void => {};
     const longKey = 'k'.repeat(limits.keyCharactersMax + 1);
     const longValue = JSON.stringify('v'.repeat(limits.valueCharactersMax));
@@ -118,7 +126,7 @@ describe('a store of three replicas', () => {
 
 describe('a write with several copies', () => {
   it('a multi-copy write is confirmed once that many disks have it', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     for (const copies of [1, 2, 3]) {
       expect(cluster.put('r1', 'a', copies, '', copies)).toMatchObject({ isReplicated: true });
     }
@@ -128,7 +136,7 @@ describe('a write with several copies', () => {
   });
 
   it('a multi-copy write is reported as unreplicated after the timeout but still takes effect', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     const cut = cluster.isolate('r1');
     const { ms, answer } = timed(cluster, () => cluster.put('r1', 'a', 1, '', 2));
     expect(answer).toMatchObject({ kind: 'created', isReplicated: false });
@@ -136,11 +144,11 @@ describe('a write with several copies', () => {
     expect(ms).toBeLessThan(limits.copiesWaitMs + 50);
     cut.mend();
     cluster.untilEqual();
-    expect(cluster.get('r3', 'a', tokenOf(answer))).toMatchObject({ value: '1' });
+    expect(cluster.get('r3', 'a', causalTokenOf(answer))).toMatchObject({ value: '1' });
   });
 
   it('a multi-copy write is reported as unreplicated when the peer loses power before syncing it', () => {
-    const cluster = Cluster.ready(2);
+    const cluster = CausalStoreTestCluster.ready(2);
     let answer: StoreResult | undefined;
     cluster.store('r1').put({ key: 'a', value: '1', token: '', copies: 2 }, (given) => {
       answer = given;
@@ -155,14 +163,14 @@ describe('a write with several copies', () => {
 });
 
 describe('replicas that move to other addresses', () => {
-  const isMoved = (cluster: Cluster): boolean =>
+  const isMoved = (cluster: CausalStoreTestCluster): boolean =>
     cluster.names.every((name) => {
       const present = cluster.store(name).replica.ledger.state.members.present();
       const addresses = present.map(({ address }) => address).sort();
       return addresses.join(' ') === cluster.names.map((each) => cluster.placeOf(each)).join(' ');
     });
 
-  const expectTogether = (cluster: Cluster, what: string): void => {
+  const expectTogether = (cluster: CausalStoreTestCluster, what: string): void => {
     cluster.until(() => isMoved(cluster), `${what} all know each other where they are`, 60_000);
     cluster.untilEqual();
     for (const name of cluster.names) expect(cluster.get(name, 'k')).toMatchObject({ kind: 'found' });
@@ -170,7 +178,7 @@ describe('replicas that move to other addresses', () => {
 
   it('replicas that all move at once reconnect without rejoining and drop the old addresses', () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const cluster = Cluster.ready(2 + (seed % 4), { seed });
+      const cluster = CausalStoreTestCluster.ready(2 + (seed % 4), { seed });
       cluster.put('r1', 'k', 1, '', 2);
       cluster.moveTo(9_090);
       expectTogether(cluster, `with seed ${seed}`);
@@ -182,7 +190,7 @@ describe('replicas that move to other addresses', () => {
     'replicas reconnect when one moves after %i ms down',
     (afterMs) => {
       for (let seed = 1; seed <= 10; seed++) {
-        const cluster = Cluster.ready(2 + (seed % 2), { seed });
+        const cluster = CausalStoreTestCluster.ready(2 + (seed % 2), { seed });
         cluster.put('r1', 'k', 1, '', 2);
         cluster.move('r2', 9_090, afterMs);
         expectTogether(cluster, `with seed ${seed}`);
@@ -191,7 +199,7 @@ describe('replicas that move to other addresses', () => {
   );
 
   it('moved replicas reconnect when one of them is restored from an old disk image', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = CausalStoreTestCluster.ready(3);
     const old = cluster.host('r1').diskImage();
     cluster.put('r1', 'k', 1, '', 3);
     // By now every replica has received r1's claim of that write.
@@ -204,7 +212,7 @@ describe('replicas that move to other addresses', () => {
 
 it('an acknowledged write survives an immediate power loss', () => {
   for (let seed = 1; seed <= 20; seed++) {
-    const cluster = Cluster.ready(1, { seed });
+    const cluster = CausalStoreTestCluster.ready(1, { seed });
     cluster.put('r1', 'a', seed);
     cluster.host('r1').crash('power');
     cluster.restart('r1');
@@ -230,7 +238,7 @@ it('a store without a folder or peers serves requests from memory', () => {
   const answers: StoreResult[] = [];
   store?.put({ key: 'a', value: '1', token: '' }, (answer) => answers.push(answer));
   simulation.runFor(10);
-  store?.get({ key: 'a', token: tokenOf(answers[0] ?? { kind: 'uncovered' }) }, (answer) =>
+  store?.get({ key: 'a', token: causalTokenOf(answers[0] ?? { kind: 'uncovered' }) }, (answer) =>
     answers.push(answer),
   );
   expect(answers).toMatchObject([{ kind: 'created', isReplicated: true }, { kind: 'found' }]);

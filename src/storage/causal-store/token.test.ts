@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { forSeeds, pick } from '../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../foundation/std/testing/index.ts';
 import { limits } from './limits.ts';
 import { parseDots, randomDot, testId } from './testing/records.ts';
-import { decodeToken, encodeToken } from './token.ts';
+import { decodeToken, encodeCausalToken } from './token.ts';
 
 function token(hex: string): string {
   return Buffer.from(hex.replaceAll(' ', ''), 'hex').toString('base64url');
@@ -12,15 +12,17 @@ const a = testId('a');
 
 describe('a token', () => {
   it('a token matches the golden encoding', () => {
-    expect(encodeToken(0, parseDots('a5 b300'))).toBe(token(`01 01 00 02 ${a} 05 ${testId('b')} ac02`));
-    expect(encodeToken(7, parseDots('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
-    expect(encodeToken(0, [])).toBe('');
+    expect(encodeCausalToken(0, parseDots('a5 b300'))).toBe(
+      token(`01 01 00 02 ${a} 05 ${testId('b')} ac02`),
+    );
+    expect(encodeCausalToken(7, parseDots('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
+    expect(encodeCausalToken(0, [])).toBe('');
   });
 
   it('a token round-trips within its group and decodes as unknown in another', () => {
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const seen = Array.from({ length: prng.below(20) }, () => randomDot(prng));
-      const text = encodeToken(3, seen);
+      const text = encodeCausalToken(3, seen);
       expect(decodeToken(text, 3)).toEqual(seen);
       if (seen.length > 0) expect(decodeToken(text, 4)).toBe('unknown');
     });
@@ -46,15 +48,15 @@ describe('a token', () => {
       origin: index.toString(16).padStart(16, '0'),
       sequence: 1,
     }));
-    expect(decodeToken(encodeToken(0, many), 0)).toBe('unknown');
-    expect(decodeToken(encodeToken(0, many.slice(1)), 0)).toHaveLength(limits.tokenEntriesMax);
+    expect(decodeToken(encodeCausalToken(0, many), 0)).toBe('unknown');
+    expect(decodeToken(encodeCausalToken(0, many.slice(1)), 0)).toHaveLength(limits.tokenEntriesMax);
     expect(decodeToken('A'.repeat(limits.tokenCharactersMax + 1), 0)).toBe('unknown');
     expect(decodeToken('A'.repeat(100 * 1024 * 1024), 0)).toBe('unknown');
   });
 
   it('decodes arbitrary input without throwing', () => {
-    const whole = encodeToken(0, parseDots('a5 b300 c70000'));
-    forSeeds(2_000, (prng) => {
+    const whole = encodeCausalToken(0, parseDots('a5 b300 c70000'));
+    forEachSeed(2_000, (prng) => {
       const bytes = Buffer.from(whole, 'base64url');
       for (let count = prng.below(3); count >= 0; count--)
         bytes[prng.below(bytes.length)] = prng.below(256);

@@ -11,7 +11,7 @@ const tokenVersion = 1;
 const writer = new ByteWriter();
 
 /** Encodes a token. A client that has seen nothing gets the empty string. */
-export function encodeToken(group: number, dots: readonly Dot[]): string {
+export function encodeCausalToken(group: number, dots: readonly Dot[]): string {
   if (dots.length === 0) return '';
   writer.u8(tokenVersion);
   writer.varint(1);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import { forSeeds, pick } from '../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../foundation/std/testing/index.ts';
 import { readSnapshotTrailer, writeSnapshotTrailer } from './core/header.ts';
 import { decodeJournalNote, encodeJournalNote } from './core/notes.ts';
 import { emptyStagedSnapshot, SnapshotScan, stageChunk } from './core/scan.ts';
@@ -82,13 +82,13 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
 
 describe.each(formats)('%s', (_, whole, read) => {
   it('valid encodings decode without error', () => {
-    forSeeds(50, (prng) => {
+    forEachSeed(50, (prng) => {
       expect(() => read(whole(prng))).not.toThrow();
     });
   });
 
   it('corrupted encodings either decode or throw MalformedBytes', () => {
-    forSeeds(600, (prng) => {
+    forEachSeed(600, (prng) => {
       const good = whole(prng);
       const damaged = pick(prng, [flipped, cut, overwritten, garbage])(prng, Buffer.from(good));
       try {

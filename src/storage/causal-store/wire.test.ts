@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
-import { forSeeds } from '../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../foundation/std/testing/index.ts';
 import { decodeJournalNote, encodeJournalNote, type JournalNote } from './core/notes.ts';
 import type { StoreRecord } from './core/record.ts';
 import { limits } from './limits.ts';
@@ -103,7 +103,7 @@ describe('the record format', () => {
   });
 
   it('round-trips random records', () => {
-    forSeeds(500, (prng) => {
+    forEachSeed(500, (prng) => {
       const record = randomRecord(prng);
       expect(decodeRecord(encodeRecord(record)).record).toEqual(record);
     });

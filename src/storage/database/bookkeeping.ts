@@ -1,5 +1,5 @@
 import { type DatabaseConnection, Kysely, type QueryExecutor } from 'kysely';
-import type { BookkeepingKind } from './engine.ts';
+import type { PlatformStatementKind } from './engine.ts';
 import type { AnyTables } from './migrations/list.ts';
 
 /** A database, or a transaction on one. */
@@ -13,7 +13,7 @@ export interface Queryable {
  */
 export function bookkeeping<Tables = AnyTables>(
   from: Queryable,
-  kind: BookkeepingKind = 'ordinary',
+  kind: PlatformStatementKind = 'ordinary',
 ): Kysely<Tables> {
   const plain: QueryExecutor = (from as Kysely<unknown>).getExecutor().withoutPlugins();
 

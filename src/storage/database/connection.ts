@@ -1,22 +1,28 @@
 import type { DatabaseConnection, QueryResult } from 'kysely';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
-import type { BeginOptions, Engine, Result, Session, Statement } from './engine.ts';
+import type {
+  BeginOptions,
+  DatabaseEngine,
+  SqlStatement,
+  StatementResult,
+  TransactionSession,
+} from './engine.ts';
 import { isTransientFailure } from './errors.ts';
-import { type Operation, operationOf } from './operation.ts';
+import { classifyStatement, type StatementClassification } from './operation.ts';
 import { refuseReplacedAttempt, replacedAttemptError } from './replaced-attempt.ts';
 import { type DatabaseHost, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
-import type { Catalog } from './values/catalog.ts';
+import type { ColumnCatalog } from './values/catalog.ts';
 import type { PostgresDifferenceChecker } from './values/differences.ts';
 import { bindParameters } from './values/parameters.ts';
 import { convertComputedColumns } from './values/results.ts';
 import type { WarnOnce } from './warnings.ts';
 
 export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
-  readonly engine: Engine;
+  readonly engine: DatabaseEngine;
   readonly host: DatabaseHost;
   readonly telemetry: DatabaseTelemetry;
-  readonly catalog: Catalog;
+  readonly catalog: ColumnCatalog;
   readonly loadCatalog: () => Promise<void>;
   /** The caller reads the catalog itself once it has changed the schema. */
   readonly skipsCatalog?: boolean | undefined;
@@ -28,7 +34,7 @@ export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
 }
 
 /** Holds a real connection only during a transaction, so that a retry can go to another server. */
-export class Connection implements DatabaseConnection {
+export class KyselyConnection implements DatabaseConnection {
   /**
    * Set after a conflict or a lost connection. A retryable transaction must then run again, even if it rolled
    * back to a savepoint.
@@ -36,24 +42,24 @@ export class Connection implements DatabaseConnection {
   transientFailure: Error | undefined;
   readonly #options: ConnectionOptions;
   #isRetried = false;
-  #session: Session | undefined;
+  #session: TransactionSession | undefined;
   /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
   #failure: unknown;
   #hasHandlerStatement = false;
   /** The catalog to restore if a transaction that changed the schema does not commit. */
-  #tablesBefore: Catalog['tables'] | undefined;
+  #tablesBefore: ColumnCatalog['tables'] | undefined;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
   }
 
-  executeQuery<R>(statement: Statement): Promise<QueryResult<R>> {
+  executeQuery<R>(statement: SqlStatement): Promise<QueryResult<R>> {
     const { host, telemetry } = this.#options;
-    const operation = operationOf(statement.sql);
+    const operation = classifyStatement(statement.sql);
     // The platform's own writes may be batched for many requests, so one request must not cancel them.
     this.#hasHandlerStatement ||= statement.bookkeeping === undefined;
     const session = this.#session;
-    const run = (): Promise<Result> =>
+    const run = (): Promise<StatementResult> =>
       session === undefined
         ? withRetries(host, () => this.#standalone(statement, operation), telemetry.countRetry)
         : this.#inTransaction(session, statement, operation);
@@ -105,7 +111,11 @@ export class Connection implements DatabaseConnection {
     await session?.rollback();
   }
 
-  async #inTransaction(session: Session, statement: Statement, { name }: Operation): Promise<Result> {
+  async #inTransaction(
+    session: TransactionSession,
+    statement: SqlStatement,
+    { name }: StatementClassification,
+  ): Promise<StatementResult> {
     // A rollback to a savepoint makes the transaction usable again.
     if (this.#failure !== undefined && name !== 'ROLLBACK') throw this.#failure;
     try {
@@ -125,7 +135,10 @@ export class Connection implements DatabaseConnection {
     }
   }
 
-  async #standalone(statement: Statement, { name, kind }: Operation): Promise<Result> {
+  async #standalone(
+    statement: SqlStatement,
+    { name, kind }: StatementClassification,
+  ): Promise<StatementResult> {
     const { engine, telemetry, stalenessMsMax } = this.#options;
     if (this.#options.kind === 'migration lock') {
       return this.#send(statement, (bound) => engine.run(bound, 'migration'));
@@ -167,7 +180,10 @@ export class Connection implements DatabaseConnection {
   }
 
   /** Converts the values of a statement in both directions. */
-  async #send(statement: Statement, send: (bound: Statement) => Promise<Result>): Promise<Result> {
+  async #send(
+    statement: SqlStatement,
+    send: (bound: SqlStatement) => Promise<StatementResult>,
+  ): Promise<StatementResult> {
     const { engine, catalog, differences } = this.#options;
     const bound = bindParameters(statement, engine.system, catalog.bindsFloats);
     if (statement.rawRows !== undefined) return send({ ...bound, rawRows: statement.rawRows });

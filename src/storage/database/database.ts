@@ -4,9 +4,9 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ConnectionOptions } from './connection.ts';
 import { ConflictThrottles } from './contention.ts';
 import { type KyselyInstanceProps, kyselyPropsOf } from './dialect.ts';
-import type { Signals } from './engine.ts';
+import type { InstanceWakeSignals } from './engine.ts';
 import { type Enqueuer, type JobTable, noJobTable } from './enqueuer.ts';
-import { readHistory } from './migrations/history.ts';
+import { readMigrationHistory } from './migrations/history.ts';
 import type { Migrations } from './migrations/list.ts';
 import { Migrator } from './migrations/migrator.ts';
 import { refuseReplacedAttempt } from './replaced-attempt.ts';
@@ -146,7 +146,7 @@ export class Database<Tables> extends Kysely<Tables> {
 
   /** Returns how many migrations of `owner` have been applied. */
   async schemaVersion(owner: string): Promise<number> {
-    return (await readHistory(this.withoutPlugins(), this.#options.engine.system, owner)).version;
+    return (await readMigrationHistory(this.withoutPlugins(), this.#options.engine.system, owner)).version;
   }
 
   /** Returns the role, lag and share of reads of each server, as of the last health check. */
@@ -160,7 +160,7 @@ export class Database<Tables> extends Kysely<Tables> {
   }
 
   /** @internal Undefined on SQLite. */
-  get signals(): Signals | undefined {
+  get signals(): InstanceWakeSignals | undefined {
     return this.#options.engine.signals;
   }
 

@@ -14,14 +14,14 @@ import {
   SqliteAdapter,
   SqliteIntrospector,
 } from 'kysely';
-import { Connection, type ConnectionOptions } from './connection.ts';
+import { type ConnectionOptions, KyselyConnection } from './connection.ts';
 import { quoteIdentifier } from './sql-text.ts';
-import { compilers } from './values/compiler.ts';
+import { queryCompilers } from './values/compiler.ts';
 
 /** What a Kysely instance or transaction is built from. */
 export interface KyselyInstanceProps extends KyselyProps {
   readonly executor: Executor;
-  connect(): Connection;
+  connect(): KyselyConnection;
 }
 
 /** Returns the props of a Kysely instance that sends its statements to an engine. */
@@ -30,10 +30,10 @@ export function kyselyPropsOf(
   plugins: KyselyPlugin[] = [],
 ): KyselyInstanceProps {
   const { system } = options.engine;
-  const connect = (): Connection => new Connection(options);
+  const connect = (): KyselyConnection => new KyselyConnection(options);
   const driver = driverOf(connect);
   const adapter = system === 'sqlite' ? new SqliteAdapter() : new PostgresAdapter();
-  const compiler = new compilers[system](options.catalog, options.warn);
+  const compiler = new queryCompilers[system](options.catalog, options.warn);
   const dialect: Dialect = {
     createDriver: () => driver,
     createAdapter: () => adapter,
@@ -80,16 +80,16 @@ class Executor extends DefaultQueryExecutor {
   }
 }
 
-function driverOf(connect: () => Connection): Driver {
+function driverOf(connect: () => KyselyConnection): Driver {
   const savepoint = (command: string) => async (connection: DatabaseConnection, name: string) => {
     await connection.executeQuery(CompiledQuery.raw(`${command} ${quoteIdentifier(name)}`));
   };
   return {
     init: async () => {},
     acquireConnection: async () => connect(),
-    beginTransaction: (connection: Connection, settings) => connection.begin(settings),
-    commitTransaction: (connection: Connection) => connection.commit(),
-    rollbackTransaction: (connection: Connection) => connection.rollback(),
+    beginTransaction: (connection: KyselyConnection, settings) => connection.begin(settings),
+    commitTransaction: (connection: KyselyConnection) => connection.commit(),
+    rollbackTransaction: (connection: KyselyConnection) => connection.rollback(),
     savepoint: savepoint('SAVEPOINT'),
     rollbackToSavepoint: savepoint('ROLLBACK TO SAVEPOINT'),
     releaseSavepoint: savepoint('RELEASE SAVEPOINT'),

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { drizzleDriver } from './index.ts';
 import { newSqlite } from './testing/index.ts';
-import { openWithMigrations, removeAfterTest, rowsOf } from './testing/open.ts';
+import { openWithMigrations, removeAfterTest, selectRows } from './testing/open.ts';
 import { newPostgres } from './testing/postgres/index.ts';
 
 const Noted = { name: 'noted', payload: z.string() };
@@ -70,7 +70,7 @@ describe.each([
     await expect(write(2, 'refused')).rejects.toThrow('refused');
     await expect(write(1, 'duplicate')).rejects.toThrow(/^(UNIQUE constraint|duplicate key)/);
     expect(await database.selectFrom('notes').selectAll().execute()).toEqual([note]);
-    expect(await rowsOf(database, 'SELECT * FROM outbox')).toEqual([{ payload: 'kept' }]);
+    expect(await selectRows(database, 'SELECT * FROM outbox')).toEqual([{ payload: 'kept' }]);
     expect(() => drizzleDriver(database)).toThrow('needs a transaction');
   });
 
@@ -96,6 +96,6 @@ describe.each([
       await db.update(notes).set({ body: { n: body.n + 1 } });
     };
     await Promise.all(Array.from({ length: 5 }, () => run(increment)));
-    expect(await rowsOf(database, 'SELECT body FROM notes')).toEqual([{ body: { n: 5 } }]);
+    expect(await selectRows(database, 'SELECT body FROM notes')).toEqual([{ body: { n: 5 } }]);
   });
 });

@@ -1,6 +1,6 @@
 import { CompiledQuery, type Transaction } from 'kysely';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { Statement } from './engine.ts';
+import type { SqlStatement } from './engine.ts';
 
 /** The callback that `drizzle-orm/pg-proxy` and `drizzle-orm/sqlite-proxy` take. */
 type DrizzleDriver = (sql: string, parameters: unknown[], method: string) => Promise<{ rows: unknown[] }>;
@@ -19,7 +19,7 @@ export function drizzleDriver<Tables>(tx: Transaction<Tables>): DrizzleDriver {
   }
   const plain = tx.withoutPlugins();
   return async (sql, parameters, method) => {
-    const rawRows: Statement['rawRows'] = method === 'execute' ? 'objects' : 'arrays';
+    const rawRows: SqlStatement['rawRows'] = method === 'execute' ? 'objects' : 'arrays';
     const query = { ...CompiledQuery.raw(sql, parameters), rawRows };
     const { rows } = await plain.executeQuery(query);
     // For `get` Drizzle expects the first row itself, or undefined.

@@ -5,18 +5,18 @@ import type { QueryResult, TransactionSettings } from 'kysely';
  * - A `deferred` one has no result that is needed. In a transaction it may travel with the next statement or
  *   with the commit, which saves a round trip. If it fails, that one fails, and so does the transaction.
  */
-export type BookkeepingKind = 'ordinary' | 'lease' | 'deferred';
+export type PlatformStatementKind = 'ordinary' | 'lease' | 'deferred';
 
-export interface Statement {
+export interface SqlStatement {
   readonly sql: string;
   readonly parameters: readonly unknown[];
   /** For a library that converts values itself. Arrays keep columns of the same name apart. */
   readonly rawRows?: 'arrays' | 'objects' | undefined;
   /** Set if the statement is the platform's own, and must not depend on a handler's settings. */
-  readonly bookkeeping?: BookkeepingKind | undefined;
+  readonly bookkeeping?: PlatformStatementKind | undefined;
 }
 
-export interface Result extends QueryResult<unknown> {
+export interface StatementResult extends QueryResult<unknown> {
   /** The name of the server that ran the statement. */
   readonly server: string;
   /** Result columns that come from no table and may need conversion. On PostgreSQL, only NUMERIC ones. */
@@ -38,8 +38,8 @@ export interface BeginOptions extends TransactionSettings {
 }
 
 /** An open transaction. It ends with one call of `commit` or `rollback`, even if that call rejects. */
-export interface Session {
-  query(statement: Statement): Promise<Result>;
+export interface TransactionSession {
+  query(statement: SqlStatement): Promise<StatementResult>;
   /** Resolves when the transaction is durable. */
   commit(): Promise<void>;
   rollback(): Promise<void>;
@@ -49,27 +49,27 @@ export interface Session {
  * The interface that the SQLite and PostgreSQL engines implement. Every method makes one attempt. It rejects
  * with `DatabaseUnavailable`, with `OutcomeUnknown`, or with the engine's own error for a faulty statement.
  */
-export interface Engine {
+export interface DatabaseEngine {
   readonly system: 'sqlite' | 'postgresql';
   /** The PostgreSQL schema that the URL names, unless it is `public`. */
   readonly schema?: string | undefined;
-  readonly signals?: Signals | undefined;
+  readonly signals?: InstanceWakeSignals | undefined;
   /** Reads from the primary, or from a replica that is at most `stalenessMsMax` behind if that is given. */
-  read(statement: Statement, stalenessMsMax?: number): Promise<Result>;
+  read(statement: SqlStatement, stalenessMsMax?: number): Promise<StatementResult>;
   /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
-  run(statement: Statement, kind?: 'migration'): Promise<Result>;
-  begin(options: BeginOptions): Promise<Session>;
+  run(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult>;
+  begin(options: BeginOptions): Promise<TransactionSession>;
   /**
    * Returns an engine bound to one connection, which its `close` ends. SQLite omits this method, because it
    * has no sessions.
    */
-  reserve?: (() => Promise<Engine>) | undefined;
+  reserve?: (() => Promise<DatabaseEngine>) | undefined;
   /** Reads again what the engine knows of the schema. */
   schemaChanged?(): Promise<void>;
   settled(): Promise<void>;
   /** Whether writes are accepted, as far as is known. */
   isReady(): boolean;
-  servers(): readonly ServerState[];
+  servers(): readonly DatabaseServerState[];
   close(): Promise<void>;
 }
 
@@ -77,14 +77,14 @@ export interface Engine {
  * Wakes the other instances that use a database. A signal can be lost, so signals reduce polling but do not
  * replace it.
  */
-export interface Signals {
+export interface InstanceWakeSignals {
   /** Whether signals arrive at present. */
   isListening(): boolean;
   listen(topic: string, receive: () => void): void;
   send(topic: string): void;
 }
 
-export interface ServerState {
+export interface DatabaseServerState {
   /** `host:port`, or the name of the SQLite file. */
   readonly name: string;
   /** `read-only` is a primary that refuses writes; `stale` is a server that a failover has left behind. */

@@ -1,5 +1,5 @@
 import { HoldfastError, recognizeAcrossCopies } from '../../foundation/std/index.ts';
-import type { Statement } from './engine.ts';
+import type { SqlStatement } from './engine.ts';
 import { limits } from './limits.ts';
 
 /** The operation had no effect because of the database, not because of the statement. */
@@ -23,7 +23,7 @@ export const isTransientFailure = (error: unknown): error is DatabaseUnavailable
   error instanceof DatabaseUnavailable && error.isTransient;
 
 /** A write was sent, and it could not be established whether it committed. */
-export class OutcomeUnknown extends HoldfastError {
+export class OutcomeUnknownError extends HoldfastError {
   constructor(cause: unknown) {
     const text =
       'The database did not confirm the change: check whether it was stored before repeating it.';
@@ -31,7 +31,7 @@ export class OutcomeUnknown extends HoldfastError {
   }
 }
 
-recognizeAcrossCopies(OutcomeUnknown, 'OutcomeUnknown');
+recognizeAcrossCopies(OutcomeUnknownError, 'OutcomeUnknown');
 
 /**
  * Whether the error means that a write may or may not have committed. Callers receive it as HTTP 504.
@@ -42,19 +42,20 @@ recognizeAcrossCopies(OutcomeUnknown, 'OutcomeUnknown');
  *   throw error;
  * });
  */
-export const isOutcomeUnknown = (error: unknown): error is HoldfastError => error instanceof OutcomeUnknown;
+export const isOutcomeUnknown = (error: unknown): error is HoldfastError =>
+  error instanceof OutcomeUnknownError;
 
 /**
  * Thrown to restart a SQLite migration as a `rebuild`, because foreign keys cannot be turned off in the
  * middle of a transaction.
  */
-export class ForeignKeysEnforced extends Error {}
+export class ForeignKeysEnforcedError extends Error {}
 
 /**
  * Prepares a driver error for logging: its cause names the statement, and its message quotes no parameter.
  * The error keeps its class and its code, by which applications recognize violated constraints.
  */
-export function addStatementToError(failure: unknown, { sql, parameters }: Statement): void {
+export function addStatementToError(failure: unknown, { sql, parameters }: SqlStatement): void {
   const error = failure instanceof HoldfastError ? failure.cause : failure;
   // A connection error is left unchanged, because all statements on that connection share the same error
   // object.

@@ -2,7 +2,7 @@ import type { KyselyPlugin } from 'kysely';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { Database } from './database.ts';
-import type { Engine } from './engine.ts';
+import type { DatabaseEngine } from './engine.ts';
 import { DatabaseUnavailable } from './errors.ts';
 import { limits } from './limits.ts';
 import type { AnyTables, Migrations } from './migrations/list.ts';
@@ -11,9 +11,9 @@ import type { ProcessConnections } from './process-connections.ts';
 import { type DatabaseHost, withRetries } from './retry.ts';
 import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
 import { warnOfRenamedJsonKeys } from './values/camel-case.ts';
-import { Catalog } from './values/catalog.ts';
+import { ColumnCatalog } from './values/catalog.ts';
 import { PostgresDifferenceChecker } from './values/differences.ts';
-import { createWarn } from './warnings.ts';
+import { createWarnOnce } from './warnings.ts';
 
 /** The `database` option of a service definition. */
 export interface DatabaseDefinition<Tables = AnyTables> {
@@ -48,10 +48,10 @@ export async function openDatabase<Tables = AnyTables>(
   place: DatabasePlace,
   options: OpenOptions<Tables>,
 ): Promise<Database<Tables>> {
-  let engine: Engine | undefined;
+  let engine: DatabaseEngine | undefined;
   try {
-    engine = await engines.open(place, options);
-    return await openDatabaseOn(engine, options);
+    engine = await engineFactory.open(place, options);
+    return await openDatabaseOnEngine(engine, options);
   } catch (error) {
     await engine?.close();
     if (error instanceof HoldfastError && !(error instanceof DatabaseUnavailable)) throw error;
@@ -61,14 +61,14 @@ export async function openDatabase<Tables = AnyTables>(
   }
 }
 
-export async function openDatabaseOn<Tables = AnyTables>(
-  engine: Engine,
+export async function openDatabaseOnEngine<Tables = AnyTables>(
+  engine: DatabaseEngine,
   options: OpenOptions<Tables>,
 ): Promise<Database<Tables>> {
   const { host, schema, plugins = [] } = options;
   const telemetry = new DatabaseTelemetry(engine, host.clock, options);
-  const catalog = new Catalog(engine.system);
-  const warn = createWarn(options.log);
+  const catalog = new ColumnCatalog(engine.system);
+  const warn = createWarnOnce(options.log);
   const differences = engine.system === 'sqlite' ? new PostgresDifferenceChecker(catalog, warn) : undefined;
   const readSchema = async (): Promise<void> => {
     await catalog.load((statement) => engine.read(statement));
@@ -83,10 +83,13 @@ export async function openDatabaseOn<Tables = AnyTables>(
 }
 
 /** A simulation replaces `open`, to put faults between a database and its engine. */
-export const engines = { open: openEngine };
+export const engineFactory = { open: openEngine };
 
 /** Only the engine that is used is loaded. */
-export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyTables>): Promise<Engine> {
+export async function openEngine(
+  place: DatabasePlace,
+  options: OpenOptions<AnyTables>,
+): Promise<DatabaseEngine> {
   const {
     host,
     log,
@@ -99,7 +102,7 @@ export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyT
     const text = `${name} must be a whole number from 1 to ${2 ** 30}, not ${value}.`;
     throw new HoldfastError('invalid_argument', text);
   }
-  const warn = createWarn(log);
+  const warn = createWarnOnce(log);
   if ('file' in place) return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock, warn);
   const { openPostgres } = await import('./postgres/open.ts');
   const { schema, service = schema?.owner, connections } = options;

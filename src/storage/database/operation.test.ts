@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { operationOf } from './operation.ts';
+import { classifyStatement } from './operation.ts';
 
 it.each([
   ['/** report */ select 1', 'read'],
@@ -9,5 +9,5 @@ it.each([
   ['/* /* nested */ select */ delete from t', 'other'],
   ['/* select', 'other'],
 ])('classifies the commented statement %j as %s', (sql, kind) => {
-  expect(operationOf(sql).kind).toBe(kind);
+  expect(classifyStatement(sql).kind).toBe(kind);
 });

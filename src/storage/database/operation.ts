@@ -1,18 +1,18 @@
 /** The classification of a statement, derived from its text. */
-export interface Operation {
+export interface StatementClassification {
   /** The first keyword in upper case, or `OTHER`. Metrics and spans are labelled with it. */
   readonly name: string;
   /** Outside a transaction a `read` is simply repeated, and a `write` gets a transaction of its own. */
   readonly kind: 'read' | 'write' | 'other';
 }
 
-const kinds: Readonly<Record<Operation['kind'], readonly string[]>> = {
+const kinds: Readonly<Record<StatementClassification['kind'], readonly string[]>> = {
   read: ['SELECT', 'VALUES', 'WITH'],
   write: ['INSERT', 'UPDATE', 'DELETE', 'MERGE', 'REPLACE'],
   other: ['CREATE', 'ALTER', 'DROP', 'BEGIN', 'START', 'SAVEPOINT', 'ROLLBACK', 'RELEASE'],
 };
 
-const operations = new Map<string, Operation>(
+const operations = new Map<string, StatementClassification>(
   (['read', 'write', 'other'] as const).flatMap((kind) =>
     kinds[kind].map((name) => [name, { name, kind }]),
   ),
@@ -21,7 +21,7 @@ const operations = new Map<string, Operation>(
 /** A nested comment does not match, because PostgreSQL and SQLite disagree on where it ends. */
 const firstKeyword = /^(?:[\s(]|--.*\r?\n|\/\*(?:(?!\/\*|\*\/)[\s\S])*\*\/)*([a-z]+)/i;
 
-export function operationOf(sql: string): Operation {
+export function classifyStatement(sql: string): StatementClassification {
   const keyword = firstKeyword.exec(sql)?.[1]?.toUpperCase() ?? '';
   if (keyword === 'WITH' && /\b(?<!")(insert|update|delete|merge)\s/i.test(sql)) {
     return { name: keyword, kind: 'write' };

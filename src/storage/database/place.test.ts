@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { operationOf } from './operation.ts';
+import { classifyStatement } from './operation.ts';
 import { databasePlace, splitServerUrls } from './place.ts';
 
 it.each([
@@ -37,5 +37,5 @@ it.each([
   ['with a as (delete from b returning *) select * from a', 'write'],
   ['vacuum', 'other'],
 ])('the statement %j is classified as %s', (sql, kind) => {
-  expect(operationOf(sql).kind).toBe(kind);
+  expect(classifyStatement(sql).kind).toBe(kind);
 });

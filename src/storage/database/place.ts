@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 export type DatabasePlace = { readonly url: string } | { readonly file: string };
 
 /** The SQLite file name for a database that lives and ends with its process. */
-export const inMemory = ':memory:';
+export const inMemoryPath = ':memory:';
 
 /**
  * Returns the place that the environment gives a service: `DATABASE_URL`, else `DATABASE_FILE`, else
@@ -24,7 +24,7 @@ export function databasePlace(
     return { url };
   }
   const own = read('HOLDFAST_DATA') ?? read('DATA_DIR');
-  if (own === inMemory) return { file: inMemory };
+  if (own === inMemoryPath) return { file: inMemoryPath };
   const folder = read('HOLDFAST_SERVICE_DATA') ?? own ?? join('.holdfast', 'data', service);
   return { file: read('DATABASE_FILE') ?? join(folder, `${service}.sqlite`) };
 }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { outlineOf } from './sql-text.ts';
+import { sqlOutlineOf } from './sql-text.ts';
 
 it.each(["'", "E'\\'"])(
   'outlines a statement with a string of many megabytes that starts with %s',
   (start) => {
-    expect(outlineOf(`SELECT ${start}${'x'.repeat(9e6)}' AS a`)).toBe("select '' as a");
+    expect(sqlOutlineOf(`SELECT ${start}${'x'.repeat(9e6)}' AS a`)).toBe("select '' as a");
   },
 );

@@ -24,7 +24,7 @@ export function mapSql(
 }
 
 /** Returns the statement for matching: in lower case, without comments, quotes or the text of strings. */
-export function outlineOf(sql: string): string {
+export function sqlOutlineOf(sql: string): string {
   const onQuoted = (text: string): string => {
     if (isComment(text)) return ' ';
     return text.startsWith('"') ? text.slice(1, -1).replaceAll(/\W/g, '_') : "''";
@@ -69,13 +69,13 @@ export function truncateSqlSafely(sql: string, lengthMax: number): string {
 }
 
 /** Splits a statement into words, symbols and quoted parts. Layout and comments do not affect the result. */
-export function tokensOf(sql: string): readonly string[] {
+export function tokenizeSql(sql: string): readonly string[] {
   const tokens = (sql.replaceAll('\r\n', '\n').match(token) ?? []).filter((text) => !isComment(text));
   return tokens.at(-1) === ';' ? tokens.slice(0, -1) : tokens;
 }
 
 /** Whether a statement uses one of the platform's own tables. */
-export const isOwnStatement = (sql: string): boolean =>
+export const usesPlatformTables = (sql: string): boolean =>
   /\b(from|into|update|table|exists|on) "?holdfast_/i.test(sql);
 
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;

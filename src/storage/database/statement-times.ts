@@ -1,6 +1,6 @@
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { limits } from './limits.ts';
-import { isOwnStatement, normalizedSqlOf, truncateSqlSafely } from './sql-text.ts';
+import { normalizedSqlOf, truncateSqlSafely, usesPlatformTables } from './sql-text.ts';
 
 /** The durations of one statement in one instance, including retries and waits for locks and connections. */
 export interface StatementTimes {
@@ -66,7 +66,7 @@ export class StatementTimer {
   /** The platform's own statements are left out, since they would hide those that can be changed. */
   slowest(): StatementTimes[] {
     const entries = [...this.#byShape.values()]
-      .filter(({ statement }) => !isOwnStatement(statement) && !historyOrCatalog.test(statement))
+      .filter(({ statement }) => !usesPlatformTables(statement) && !historyOrCatalog.test(statement))
       .sort(slowestFirst)
       .slice(0, limits.slowestStatementsMax);
     return entries.map(({ statement, count, totalMs, maxMs }) => ({ statement, count, totalMs, maxMs }));

@@ -1,10 +1,10 @@
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Attributes, Family, Histogram, Meter } from '../../foundation/telemetry/index.ts';
-import type { Engine, Result, ServerState, Statement } from './engine.ts';
+import type { DatabaseEngine, DatabaseServerState, SqlStatement, StatementResult } from './engine.ts';
 import { addStatementToError } from './errors.ts';
 import { limits } from './limits.ts';
-import type { Operation } from './operation.ts';
+import type { StatementClassification } from './operation.ts';
 import { StatementTimer, type StatementTimerOptions } from './statement-times.ts';
 
 /** @internal A finished statement or commit, for a span. */
@@ -19,13 +19,13 @@ export interface QueryEnded {
 }
 
 export interface DatabaseStatus {
-  readonly system: Engine['system'];
+  readonly system: DatabaseEngine['system'];
   /** Whether the database accepts writes. */
   readonly isReady: boolean;
   readonly servers: readonly ServerStatus[];
 }
 
-export interface ServerStatus extends ServerState {
+export interface ServerStatus extends DatabaseServerState {
   /** Reads outside transactions that this instance has sent to the server. */
   readonly reads: number;
   /** The server's share of this instance's reads, from 0 to 1. */
@@ -41,14 +41,14 @@ export interface TelemetryOptions extends StatementTimerOptions {
 /** Records the metrics and spans of one database. */
 export class DatabaseTelemetry {
   readonly statements: StatementTimer;
-  readonly #engine: Engine;
+  readonly #engine: DatabaseEngine;
   readonly #clock: Clock;
   readonly #onQuery: TelemetryOptions['onQuery'];
   readonly #durations: Family<Histogram> | undefined;
   readonly #reads = new Map<string, number>();
   #retries = 0;
 
-  constructor(engine: Engine, clock: Clock, options: TelemetryOptions) {
+  constructor(engine: DatabaseEngine, clock: Clock, options: TelemetryOptions) {
     const { meter, onQuery } = options;
     this.statements = new StatementTimer(options);
     this.#engine = engine;
@@ -74,9 +74,9 @@ export class DatabaseTelemetry {
   }
 
   /** Measures a statement. If it fails, this also prepares its error for logging. */
-  async measure<T extends Result | undefined>(
-    { name, kind }: Operation,
-    statement: Statement,
+  async measure<T extends StatementResult | undefined>(
+    { name, kind }: StatementClassification,
+    statement: SqlStatement,
     run: () => Promise<T>,
   ): Promise<T> {
     const { sql } = statement;

@@ -5,7 +5,7 @@ import {
 } from 'kysely';
 import { ignore } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
-import type { Connection } from './connection.ts';
+import type { KyselyConnection } from './connection.ts';
 import type { ConflictThrottles, EndThrottleTurn } from './contention.ts';
 import type { KyselyInstanceProps } from './dialect.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
@@ -36,7 +36,7 @@ interface AttemptOptions extends TransactionHooks {
 /** One run of a transaction's callback, from BEGIN to COMMIT or ROLLBACK. */
 export class TransactionAttempt<Tables> {
   readonly #options: AttemptOptions;
-  #begun: Promise<Connection> | undefined;
+  #begun: Promise<KyselyConnection> | undefined;
   #endTurn: EndThrottleTurn | undefined;
 
   constructor(options: AttemptOptions) {
@@ -59,7 +59,7 @@ export class TransactionAttempt<Tables> {
     if (!isLazy) this.#begun = this.#begin();
 
     // A failure to begin is retried here, which spares repeating what the callback has done so far.
-    const beginLate = (): Promise<Connection> => (this.#begun ??= retry(() => this.#begin()));
+    const beginLate = (): Promise<KyselyConnection> => (this.#begun ??= retry(() => this.#begin()));
     const queue = new StatementQueue((await this.#begun) ?? beginLate);
 
     try {
@@ -78,7 +78,7 @@ export class TransactionAttempt<Tables> {
     }
   }
 
-  async #begin(): Promise<Connection> {
+  async #begin(): Promise<KyselyConnection> {
     const { props, first, whileWaiting } = this.#options;
     const connection = props.connect();
     const connected = this.#connect(connection);
@@ -95,7 +95,7 @@ export class TransactionAttempt<Tables> {
     }
   }
 
-  async #connect(connection: Connection): Promise<void> {
+  async #connect(connection: KyselyConnection): Promise<void> {
     const { settings, contention, kindOf } = this.#options;
     const begin = (): Promise<void> => connection.begin({ ...settings, isRetried: true });
     if (contention === undefined || this.#endTurn !== undefined) return begin();

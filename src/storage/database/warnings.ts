@@ -7,7 +7,7 @@ export type WarnOnce = (text: string, statement?: string) => void;
 const warnedWithoutLog = new Set<string>();
 
 /** A script has no log, and gets process warnings. */
-export function createWarn(log: Logger | undefined): WarnOnce {
+export function createWarnOnce(log: Logger | undefined): WarnOnce {
   const warned = log === undefined ? warnedWithoutLog : new Set<string>();
   return (text, sql) => {
     const statement = sql?.slice(0, limits.spanStatementLengthMax);

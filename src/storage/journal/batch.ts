@@ -1,4 +1,4 @@
-import type { Segment } from './segment.ts';
+import type { JournalSegment } from './segment.ts';
 import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 
 const initialBytes = 4096;
@@ -20,7 +20,7 @@ export class BatchBuffer {
 
 /** The records of one write, in their on-disk form. */
 export class WriteBatch {
-  readonly segment: Segment;
+  readonly segment: JournalSegment;
   /** Position of its first record. */
   readonly first: number;
   /** The batch's offset in its segment. */
@@ -32,7 +32,7 @@ export class WriteBatch {
   #length = 0;
 
   /** Begins after the segment's reserved bytes. The first batch includes the segment's header. */
-  constructor(segment: Segment, position: number, memory: BatchBuffer) {
+  constructor(segment: JournalSegment, position: number, memory: BatchBuffer) {
     this.segment = segment;
     this.first = position;
     this.memory = memory;

@@ -3,7 +3,7 @@ import { ignore, type Observe } from '../../foundation/std/index.ts';
 import { BatchBuffer, WriteBatch } from './batch.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
-import type { Segment } from './segment.ts';
+import type { JournalSegment } from './segment.ts';
 import { type DiskSteps, runDiskSteps } from './steps.ts';
 
 export interface CommitOptions {
@@ -39,7 +39,7 @@ export class GroupCommit {
   #retry: Timer | undefined;
   #stopped = false;
   /** The segment of the last write. */
-  #segment: Segment | undefined;
+  #segment: JournalSegment | undefined;
 
   constructor(options: CommitOptions) {
     this.#options = options;
@@ -57,7 +57,7 @@ export class GroupCommit {
     return this.#retry !== undefined;
   }
 
-  add(segment: Segment, record: Uint8Array, position: number, durable: () => void): void {
+  add(segment: JournalSegment, record: Uint8Array, position: number, durable: () => void): void {
     const bytesBefore = segment.usedBytes;
     this.#batchFor(segment, record.byteLength, position).add(record, position, durable);
     this.#queuedBytes += segment.usedBytes - bytesBefore;
@@ -104,7 +104,7 @@ export class GroupCommit {
    * Closes the segment of the last write unless more goes to it. A removed file keeps its space while it is
    * open.
    */
-  *closeWritten(open: Segment | undefined): DiskSteps<void> {
+  *closeWritten(open: JournalSegment | undefined): DiskSteps<void> {
     const segment = this.#segment;
     const isNeeded = segment === open || segment === (this.#current ?? this.#waiting[0])?.segment;
     if (segment === undefined || isNeeded) return;
@@ -118,7 +118,7 @@ export class GroupCommit {
     return this.#waiting.findLast(isBefore) ?? (isBefore(this.#current) ? this.#current : undefined);
   }
 
-  #batchFor(segment: Segment, bytes: number, position: number): WriteBatch {
+  #batchFor(segment: JournalSegment, bytes: number, position: number): WriteBatch {
     const last = this.#waiting.at(-1);
     if (last?.segment === segment && last.length + bytes <= limits.writeBytesMax) return last;
     const batch = new WriteBatch(segment, position, this.#spare ?? new BatchBuffer());

@@ -1,19 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { simulatedFixture as begin, type SimulatedFixture as Story } from './testing/simulated.ts';
+import {
+  simulatedJournalFixture as begin,
+  type SimulatedJournalFixture as Story,
+} from './testing/simulated.ts';
 import {
   damageFile,
   listJournalFiles,
-  type OpenedJournal,
+  type OpenedTestJournal,
   openTestJournal,
   recordLabels,
   recordTexts,
   textRecord,
-  tryOpen,
+  tryOpenJournal,
 } from './testing/stage.ts';
 import { WatchedDisk } from './testing/watched-disk.ts';
 
 /** Appends until the journal refuses, and returns the number of accepted records. */
-async function fill(at: Story, opened: OpenedJournal, from: number): Promise<number> {
+async function fill(at: Story, opened: OpenedTestJournal, from: number): Promise<number> {
   let taken = 0;
   for (;;) {
     let durable = false;
@@ -33,7 +36,7 @@ describe('a failed journal write', () => {
     for (let seed = 1; seed <= 60; seed++) {
       const at = begin(seed, { writeFailureChance: 0.05 });
       const disk = new WatchedDisk(at.host.disk);
-      const { opened } = await tryOpen(at, { segmentBytes: 1024, disk });
+      const { opened } = await tryOpenJournal(at, { segmentBytes: 1024, disk });
       // No file stays open, whether the failure occurs during opening or later.
       if (opened === undefined) expect(disk.openFiles, `seed ${seed}`).toBe(0);
       if (opened === undefined) continue;
@@ -86,7 +89,7 @@ describe('a failed journal write', () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
     disk.failing = { write: 'io' };
-    expect(await tryOpen(at, { disk })).toMatchObject({
+    expect(await tryOpenJournal(at, { disk })).toMatchObject({
       outcome: { ok: false, failure: { kind: 'disk' } },
     });
     expect([disk.openFiles, disk.openAtRelease]).toEqual([0, 0]);
@@ -98,7 +101,7 @@ describe('a failed journal write', () => {
     let failures = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const at = begin(seed, { writeFailureChance: 0.08 });
-      const { opened } = await tryOpen(at, { segmentBytes: 65_536 });
+      const { opened } = await tryOpenJournal(at, { segmentBytes: 65_536 });
       if (opened === undefined) continue;
       const outcome = await opened.snapshot(
         ...recordLabels(0, 4).map((label) => textRecord(label, 300_000)),

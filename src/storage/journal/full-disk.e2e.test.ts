@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { calm, createSimulation } from '../../verification/simulator/index.ts';
-import { type SimulatedFixture, simulatedFixture } from './testing/simulated.ts';
+import { type SimulatedJournalFixture, simulatedJournalFixture } from './testing/simulated.ts';
 import {
   damageFile,
   expectDiskSuccess,
   listJournalFiles,
-  type OpenedJournal,
+  type OpenedTestJournal,
   openTestJournal,
   recordLabels,
   recordTexts,
@@ -20,8 +20,8 @@ const segmentBytes = 8 * blockBytes;
 
 /** Appends sequentially until the disk is full, and returns the number of accepted records. */
 async function fill(
-  at: SimulatedFixture,
-  opened: OpenedJournal,
+  at: SimulatedJournalFixture,
+  opened: OpenedTestJournal,
   bytes = 4000,
   pauseMs = 5,
 ): Promise<number> {
@@ -44,7 +44,7 @@ async function fill(
 
 /** Reopens the journal, and checks the snapshot's chunks and the records after it. */
 async function expectKept(
-  at: SimulatedFixture,
+  at: SimulatedJournalFixture,
   chunks: readonly string[],
   records: readonly string[],
   options: Parameters<typeof openTestJournal>[1] = { segmentBytes },
@@ -54,13 +54,13 @@ async function expectKept(
   await opened.close();
 }
 
-function takesRecords(at: SimulatedFixture, { journal }: OpenedJournal): Promise<void> {
+function takesRecords(at: SimulatedJournalFixture, { journal }: OpenedTestJournal): Promise<void> {
   return at.until(() => journal.refusing === undefined, 'it takes records again');
 }
 
 describe('a journal on a nearly full disk', () => {
   it('releases a partly allocated segment, so that a snapshot can free space', async () => {
-    const at = simulatedFixture(1, { roomBytes: 3 * segmentBytes + 4 * blockBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: 3 * segmentBytes + 4 * blockBytes });
     const opened = await openTestJournal(at, { segmentBytes });
     for (let round = 0; round < 5; round++) {
       expect(await fill(at, opened)).toBeGreaterThan(0);
@@ -74,7 +74,7 @@ describe('a journal on a nearly full disk', () => {
   });
 
   it('retries preallocation with a growing backoff', async () => {
-    const at = simulatedFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
     const disk = new WatchedDisk(at.host.disk);
     const opened = await openTestJournal(at, { segmentBytes, disk });
     await fill(at, opened);
@@ -91,7 +91,7 @@ describe('a journal on a nearly full disk', () => {
     const roomBytes = 2 * large + 900 * blockBytes;
     // The start times vary, so that some coincide with a preallocation attempt.
     for (let moment = 0; moment < 20; moment++) {
-      const at = simulatedFixture(1, { roomBytes, latencyMsMin: 300, latencyMsMax: 400 });
+      const at = simulatedJournalFixture(1, { roomBytes, latencyMsMin: 300, latencyMsMax: 400 });
       const opened = await openTestJournal(at, { segmentBytes: large });
       await fill(at, opened, 800_000, 4000);
       at.simulation.runFor(300 * moment);
@@ -103,7 +103,7 @@ describe('a journal on a nearly full disk', () => {
   });
 
   it('reclaims a last segment covered by a snapshot when it opens on a full disk', async () => {
-    const at = simulatedFixture(1, { roomBytes: 2 * segmentBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: 2 * segmentBytes });
     let opened = await openTestJournal(at, { segmentBytes });
     await opened.append(textRecord('r0'));
     expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true });
@@ -120,7 +120,7 @@ describe('a journal on a nearly full disk', () => {
   });
 
   it('reclaims the last segment once a snapshot covers it', async () => {
-    const at = simulatedFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
     let opened = await openTestJournal(at, { segmentBytes });
     for (let round = 0; round < 3; round++) {
       await fill(at, opened);
@@ -146,7 +146,7 @@ describe('a journal on a nearly full disk', () => {
   });
 
   it('keeps the last segment while an older snapshot needs it', async () => {
-    const at = simulatedFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
     const opened = await openTestJournal(at, { segmentBytes, olderSnapshots: 1 });
     await opened.append(textRecord('r0', 4000));
     expect(await opened.snapshot(textRecord('first'))).toMatchObject({ ok: true });
@@ -160,7 +160,7 @@ describe('a journal on a nearly full disk', () => {
   });
 
   it('shrinks a segment to the records already assigned to it', async () => {
-    const at = simulatedFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
     const opened = await openTestJournal(at, { segmentBytes });
     let durable = 0;
     // Eight records fit into the first segment. The lack of space for the next is not known yet.
@@ -177,7 +177,7 @@ describe('a journal on a nearly full disk', () => {
   });
 
   it('resumes appends after a snapshot that waited for a shrunken segment', async () => {
-    const at = simulatedFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
     const opened = await openTestJournal(at, { segmentBytes });
     for (const label of recordLabels(0, 10)) opened.journal.append(textRecord(label, 4000), () => {});
     expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true, position: 10 });
@@ -188,7 +188,7 @@ describe('a journal on a nearly full disk', () => {
 
   it('aborts a snapshot instead of deadlocking with records that need its space', async () => {
     const large = 6 * 1024 * 1024;
-    const at = simulatedFixture(1, { roomBytes: 2 * large + 16 * blockBytes });
+    const at = simulatedJournalFixture(1, { roomBytes: 2 * large + 16 * blockBytes });
     const opened = await openTestJournal(at, { segmentBytes: large });
     let durable = 0;
     let taken = 0;

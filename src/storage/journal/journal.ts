@@ -4,14 +4,14 @@ import { GroupCommit } from './commit.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { RecoveredState } from './recovery/recover.ts';
-import type { Segment } from './segment.ts';
+import type { JournalSegment } from './segment.ts';
 import { SegmentPreallocator } from './segment-preallocator.ts';
 import { type SnapshotSource, writeSnapshot } from './snapshot-writer.ts';
 import {
   awaitDiskOperation,
+  DiskStepFailure,
   type DiskSteps,
   runDiskSteps,
-  StepFailure,
   tryDiskOperation,
 } from './steps.ts';
 import { frameBytes } from './wire.ts';
@@ -82,7 +82,7 @@ export class OpenedJournal implements Journal {
   #bytesSinceSnapshot: number;
   #refusing: Refusal | undefined;
   /** Where the next record goes, if it fits. Undefined until there was space for the first segment. */
-  #segment: Segment | undefined;
+  #segment: JournalSegment | undefined;
   #snapshotInProgress = false;
   #snapshotEnded: (() => void) | undefined;
   /** A callback that cancels a snapshot's wait for earlier records, if those cannot become durable. */
@@ -136,7 +136,7 @@ export class OpenedJournal implements Journal {
     yield* after((done) => this.#preallocator.whenSettled(done));
     if (this.#failure !== undefined) {
       yield* this.#preallocator.close();
-      throw new StepFailure(this.#failure);
+      throw new DiskStepFailure(this.#failure);
     }
     this.#preallocator.yields = true;
     // Removes obsolete files again, because on a full disk the last segment may be removed too.
@@ -196,7 +196,7 @@ export class OpenedJournal implements Journal {
     runDiskSteps(this.#closing(), done);
   }
 
-  #placeFor(bytes: number): Segment | Refusal {
+  #placeFor(bytes: number): JournalSegment | Refusal {
     if (this.#stopped) return 'stopped';
     if (this.#commit.held) return 'full';
     if (this.#commit.queuedBytes + bytes > limits.queueBytesMax) return 'busy';
@@ -261,7 +261,7 @@ export class OpenedJournal implements Journal {
       if (synced.ok) return;
       const { failure } = synced;
       if (failure.kind !== 'too-many-open') this.#fail(failure);
-      if (this.#stopped) throw new StepFailure(failure);
+      if (this.#stopped) throw new DiskStepFailure(failure);
       yield* after((done) => clock.setTimer(limits.fullRetryMs, done));
     }
   }

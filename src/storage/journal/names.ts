@@ -1,18 +1,18 @@
 import { limits } from './limits.ts';
 
 /** The names of a journal's files in its folder. */
-export const lockName = 'lock';
+export const lockFileName = 'lock';
 
-export function segmentName(number: number): string {
+export function segmentFileName(number: number): string {
   return `${digits(number)}.segment`;
 }
 
-export function snapshotName(position: number): string {
+export function snapshotFileName(position: number): string {
   return `${digits(position)}.snapshot`;
 }
 
-export function temporaryName(position: number): string {
-  return `${snapshotName(position)}.tmp`;
+export function temporaryFileName(position: number): string {
+  return `${snapshotFileName(position)}.tmp`;
 }
 
 /** The quarantine file for a file's damaged bytes. `turn` numbers the incident, which may span files. */

@@ -5,13 +5,13 @@ import type { Damage } from './damage.ts';
 import type { JournalEvent } from './events.ts';
 import { type Journal, OpenedJournal } from './journal.ts';
 import { limits } from './limits.ts';
-import { lockName } from './names.ts';
+import { lockFileName } from './names.ts';
 import { type RecoveredState, type Replay, recoverJournal } from './recovery/recover.ts';
 import {
   awaitDiskOperation,
+  DiskStepFailure,
   type DiskSteps,
   runDiskSteps,
-  StepFailure,
   tryDiskOperation,
 } from './steps.ts';
 
@@ -74,9 +74,9 @@ export function openJournal(
 function* opening(options: JournalOptions, replay: Replay): DiskSteps<OpenOutcome> {
   const { disk, folder } = options;
   yield* makeFolder(disk, folder);
-  const locked = yield* tryDiskOperation<DiskLock>((done) => disk.lock(`${folder}/${lockName}`, done));
+  const locked = yield* tryDiskOperation<DiskLock>((done) => disk.lock(`${folder}/${lockFileName}`, done));
   if (!locked.ok && locked.failure.kind === 'in-use') return { ok: false, failure: inUse(folder) };
-  if (!locked.ok) throw new StepFailure(locked.failure);
+  if (!locked.ok) throw new DiskStepFailure(locked.failure);
   const lock = locked.value;
   try {
     const report = (damage: Damage): void => options.observe?.({ type: 'damage', damage });
@@ -108,7 +108,7 @@ function* makeFolder(disk: Disk, folder: string): DiskSteps<void> {
     const synced = yield* tryDiskOperation<void>((done) => disk.syncDirectory(parent, done));
     // A permission error is ignored: this process cannot have created anything in a folder that it may not
     // read.
-    if (!synced.ok && synced.failure.kind !== 'denied') throw new StepFailure(synced.failure);
+    if (!synced.ok && synced.failure.kind !== 'denied') throw new DiskStepFailure(synced.failure);
   }
 }
 

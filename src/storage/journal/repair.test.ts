@@ -1,12 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { simulatedFixture as begin, type SimulatedFixture as Story } from './testing/simulated.ts';
+import {
+  simulatedJournalFixture as begin,
+  type SimulatedJournalFixture as Story,
+} from './testing/simulated.ts';
 import {
   damageFile,
   openTestJournal,
   recordLabels,
   recordTexts,
   textRecord,
-  tryOpen,
+  tryOpenJournal,
 } from './testing/stage.ts';
 
 function powerCycle({ host }: Story): void {
@@ -42,7 +45,7 @@ describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %
       expect(recordTexts(opened.records)).toEqual(left);
       expect(opened.outcome.recovered.damage.length).toBe(1);
       powerCycle(at);
-      const { outcome, opened: again } = await tryOpen(at, { onDamage: 'stop' });
+      const { outcome, opened: again } = await tryOpenJournal(at, { onDamage: 'stop' });
       expect(outcome, `seed ${seed}`).toMatchObject({ ok: true, recovered: { damage: [] } });
       expect(recordTexts(again?.records ?? [])).toEqual(left);
     }
@@ -61,7 +64,7 @@ describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %
         ended = condition();
         if (!ended) throw new Error('It is cut short.');
       };
-      await tryOpen({ ...at, until }, { onDamage: 'truncate', observe }).catch(() => {});
+      await tryOpenJournal({ ...at, until }, { onDamage: 'truncate', observe }).catch(() => {});
       powerCycle(at);
       const opened = await openTestJournal(at, { onDamage: 'truncate', observe });
       expect(recordTexts(opened.records), `event ${moment}`).toEqual(left);

@@ -1,4 +1,4 @@
-import { segmentName, snapshotName } from './names.ts';
+import { segmentFileName, snapshotFileName } from './names.ts';
 import type { JournalLocation } from './place.ts';
 import { type DiskSteps, tryDiskOperation } from './steps.ts';
 
@@ -52,14 +52,14 @@ export class SegmentIndex {
     const isDone = (_: SegmentStart, index: number): boolean =>
       (this.#segments[index + 1]?.first ?? this.#end) <= oldest;
     for (const segment of this.#segments.filter(isDone)) {
-      const path = `${folder}/${segmentName(segment.number)}`;
+      const path = `${folder}/${segmentFileName(segment.number)}`;
       const removed = yield* tryDiskOperation<void>((done) => disk.remove(path, done));
       if (removed.ok) this.#segments = this.#segments.filter((each) => each !== segment);
     }
     // A snapshot at position 0 is the base of the records from 0 on, and is kept as long as they are.
     const isBeginning = (position: number): boolean => position === 0 && this.#segments[0]?.first === 0;
     for (const position of this.#snapshots.filter((each) => each < oldest && !isBeginning(each))) {
-      const path = `${folder}/${snapshotName(position)}`;
+      const path = `${folder}/${snapshotFileName(position)}`;
       const removed = yield* tryDiskOperation<void>((done) => disk.remove(path, done));
       if (removed.ok) this.#snapshots = this.#snapshots.filter((each) => each !== position);
     }

@@ -3,7 +3,7 @@ import type { Observe } from '../../foundation/std/index.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { JournalLocation } from './place.ts';
-import { Segment } from './segment.ts';
+import { JournalSegment } from './segment.ts';
 import { type DiskSteps, runDiskSteps } from './steps.ts';
 
 export interface PreallocatorOptions extends JournalLocation {
@@ -22,9 +22,9 @@ export class SegmentPreallocator {
   readonly #options: PreallocatorOptions;
   #nextNumber: number;
   /** The next segment, which is ready or being created. */
-  #next: Segment | undefined;
+  #next: JournalSegment | undefined;
   /** The segment being created, whether or not it has been taken. */
-  #making: Segment | undefined;
+  #making: JournalSegment | undefined;
   /** A disk operation is in flight. It is false while waiting to retry on a full disk. */
   #isInProgress = false;
   #retry: Timer | undefined;
@@ -70,7 +70,7 @@ export class SegmentPreallocator {
   /** Ensures that there is a next segment. One that is started now holds at least `bytes` of frames. */
   prepare(bytes = 0): void {
     if (this.#making !== undefined || this.#next !== undefined || this.#stopped) return;
-    this.#next = new Segment(this.#nextNumber++, this.#options.segmentBytes);
+    this.#next = new JournalSegment(this.#nextNumber++, this.#options.segmentBytes);
     this.#next.planFor(bytes);
     this.#make(this.#next);
   }
@@ -79,7 +79,7 @@ export class SegmentPreallocator {
    * Returns a segment for at least `bytes` of frames, which may not be ready yet. Returns undefined if the
    * disk is full or the previous segment is not ready.
    */
-  take(bytes: number): Segment | undefined {
+  take(bytes: number): JournalSegment | undefined {
     if (this.full) return undefined;
     this.prepare(bytes);
     const next = this.#next;
@@ -111,7 +111,7 @@ export class SegmentPreallocator {
     if (this.#next !== undefined) yield* this.#next.close();
   }
 
-  #make(segment: Segment): void {
+  #make(segment: JournalSegment): void {
     this.#making = segment;
     this.#isInProgress = true;
     runDiskSteps(segment.make(this.#options), (outcome) => {
@@ -131,12 +131,12 @@ export class SegmentPreallocator {
    * Creates the segment at a reduced size. Otherwise a snapshot, which frees space, would have to wait for
    * the records assigned to it.
    */
-  #shrink(segment: Segment): void {
+  #shrink(segment: JournalSegment): void {
     this.#isShrunk = true;
     this.#make(segment);
   }
 
-  #made(segment: Segment): void {
+  #made(segment: JournalSegment): void {
     this.#making = undefined;
     if (this.#isShrunk && segment !== this.#next) {
       // The shrunk segment is already full, so appends have capacity again only once the next one exists.
@@ -152,7 +152,7 @@ export class SegmentPreallocator {
     this.#options.observe({ type: 'segment-made' });
   }
 
-  #makeLater(segment: Segment): void {
+  #makeLater(segment: JournalSegment): void {
     const wasFull = this.#full;
     this.#full = true;
     if (!wasFull) this.#options.observe({ type: 'full' });

@@ -1,15 +1,15 @@
 import type { DiskFile } from '../../foundation/host/index.ts';
 import { must } from '../../foundation/std/index.ts';
-import { segmentName } from './names.ts';
+import { segmentFileName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from './steps.ts';
+import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from './steps.ts';
 import { blockBytes, zeroBytes } from './wire.ts';
 
 /**
  * A zero-filled file that records overwrite. Its blocks are allocated, so a write needs no new space and
  * changes no metadata. Records may be assigned offsets in it before it exists.
  */
-export class Segment {
+export class JournalSegment {
   readonly number: number;
   /**
    * The bytes assigned to records, from the start of the file. It is 0 before the first record, and at most
@@ -64,7 +64,7 @@ export class Segment {
    * not fit, it releases all its space, which a snapshot may need in order to free more.
    */
   *make({ disk, folder }: JournalLocation): DiskSteps<void> {
-    const path = `${folder}/${segmentName(this.number)}`;
+    const path = `${folder}/${segmentFileName(this.number)}`;
     this.#file ??= yield* awaitDiskOperation<DiskFile>((done) =>
       disk.open(path, { create: true, writeThrough: true }, done),
     );
@@ -73,7 +73,7 @@ export class Segment {
     try {
       yield* this.#fill(this.#file, toBytes);
     } catch (error) {
-      if (error instanceof StepFailure && error.failure.kind === 'full')
+      if (error instanceof DiskStepFailure && error.failure.kind === 'full')
         yield* this.#releaseSpace(this.#file);
       throw error;
     }

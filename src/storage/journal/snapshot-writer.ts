@@ -1,9 +1,9 @@
 import type { DiskFailure, DiskFile } from '../../foundation/host/index.ts';
 import { assert } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
-import { snapshotName, temporaryName } from './names.ts';
+import { snapshotFileName, temporaryFileName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from './steps.ts';
+import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from './steps.ts';
 import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 
 /**
@@ -29,7 +29,7 @@ export interface SnapshotPlan extends JournalLocation {
  */
 export function* writeSnapshot(plan: SnapshotPlan): DiskSteps<number> {
   const { disk, folder, position } = plan;
-  const temporary = `${folder}/${temporaryName(position)}`;
+  const temporary = `${folder}/${temporaryFileName(position)}`;
   const file = yield* awaitDiskOperation<DiskFile>((done) =>
     disk.open(temporary, { create: true, writeThrough: true }, done),
   );
@@ -41,7 +41,7 @@ export function* writeSnapshot(plan: SnapshotPlan): DiskSteps<number> {
     yield* awaitDiskOperation<void>((done) => plan.covered(() => done({ ok: true, value: undefined })));
     stopIfGivenUp(plan);
     yield* awaitDiskOperation<void>((done) =>
-      disk.rename(temporary, `${folder}/${snapshotName(position)}`, done),
+      disk.rename(temporary, `${folder}/${snapshotFileName(position)}`, done),
     );
     return bytes;
   } catch (error) {
@@ -79,7 +79,7 @@ function* writeAll(plan: SnapshotPlan, file: DiskFile): DiskSteps<number> {
 
 function stopIfGivenUp(plan: SnapshotPlan): void {
   const reason = plan.givenUp();
-  if (reason !== undefined) throw new StepFailure(reason);
+  if (reason !== undefined) throw new DiskStepFailure(reason);
 }
 
 /** Bytes of a snapshot that are written in one turn. */

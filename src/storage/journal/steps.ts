@@ -10,7 +10,7 @@ type Operation = (done: Done<unknown>) => void;
 export type DiskSteps<T> = Generator<Operation, T, DiskOutcome<unknown>>;
 
 /** Thrown inside a `DiskSteps` generator when a disk operation fails. `run` always catches it. */
-export class StepFailure extends Error {
+export class DiskStepFailure extends Error {
   override readonly name = 'StepFailure';
   readonly failure: DiskFailure;
 
@@ -24,7 +24,7 @@ export class StepFailure extends Error {
 export function* awaitDiskOperation<T>(operation: (done: Done<T>) => void): DiskSteps<T> {
   const outcome = yield* tryDiskOperation(operation);
   if (outcome.ok) return outcome.value;
-  throw new StepFailure(outcome.failure);
+  throw new DiskStepFailure(outcome.failure);
 }
 
 /** Waits for an operation that may fail. */
@@ -42,7 +42,7 @@ export function runDiskSteps<T>(steps: DiskSteps<T>, done: Done<T>): void {
     try {
       result = outcome === undefined ? steps.next() : steps.next(outcome);
     } catch (error) {
-      if (!(error instanceof StepFailure)) throw error;
+      if (!(error instanceof DiskStepFailure)) throw error;
       done({ ok: false, failure: error.failure });
       return;
     }

@@ -6,7 +6,7 @@ import {
   expectDiskSuccess,
   type JournalFixture,
   openTestJournal,
-  readAll,
+  readJournalFile,
   recordTexts,
   textRecord,
 } from './testing/stage.ts';
@@ -62,13 +62,13 @@ describe('journal files', () => {
     await opened.append(textRecord('three'), textRecord('four'));
     await opened.snapshot(textRecord('chunk'), textRecord('other'));
     await opened.close();
-    const written = await readAll(at, segmentName);
+    const written = await readJournalFile(at, segmentName);
     const used = bytesOf(segment).byteLength;
     expect(Buffer.from(written.subarray(0, used)).toString('hex')).toBe(
       Buffer.from(bytesOf(segment)).toString('hex'),
     );
     expect(written.subarray(used)).toEqual(new Uint8Array(256 - used));
-    expect(Buffer.from(await readAll(at, snapshotName)).toString('hex')).toBe(
+    expect(Buffer.from(await readJournalFile(at, snapshotName)).toString('hex')).toBe(
       Buffer.from(bytesOf(snapshot)).toString('hex'),
     );
   });

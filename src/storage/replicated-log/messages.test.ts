@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
-import { forSeeds, randomNumber } from '../../foundation/std/testing/index.ts';
+import { forEachSeed, randomNumber } from '../../foundation/std/testing/index.ts';
 import {
   decodeMessage,
   encodeMessage,
-  messageKinds,
   type RaftMessage,
-  snapshotStream,
+  raftMessageKinds,
+  snapshotStreamKind,
 } from './messages.ts';
 import { parseEntries, votersWithIds } from './testing/entries.ts';
 import { randomMessage } from './testing/messages.ts';
@@ -39,32 +39,32 @@ const sender = { id: 3, mark: 5 };
 
 describe('messages between replicas', () => {
   it('messages keep their numeric kinds', () => {
-    expect(messageKinds).toEqual({
+    expect(raftMessageKinds).toEqual({
       ...{ 'request-vote': 1, vote: 2, append: 3, appended: 4, rejected: 5, heartbeat: 6, heard: 7 },
       ...{ 'timeout-now': 8, recall: 9, recalled: 10 },
     });
-    expect(snapshotStream).toBe(1);
+    expect(snapshotStreamKind).toBe(1);
   });
 
   it.each(golden)('messages match the golden encoding: %j', (message, bytes) => {
     const payload = encodeMessage(message, sender);
     expect(Buffer.from(payload).toString('hex')).toBe(`0305${bytes}`);
-    expect(decodeMessage(messageKinds[message.kind], payload)).toEqual({ sender, message });
+    expect(decodeMessage(raftMessageKinds[message.kind], payload)).toEqual({ sender, message });
   });
 
   it('messages round-trip with random contents', () => {
-    forSeeds(500, (prng) => {
+    forEachSeed(500, (prng) => {
       const message = randomMessage(prng);
       const from = { id: randomNumber(prng), mark: randomNumber(prng) };
       const payload = encodeMessage(message, from);
-      expect(decodeMessage(messageKinds[message.kind], payload)).toEqual({ sender: from, message });
+      expect(decodeMessage(raftMessageKinds[message.kind], payload)).toEqual({ sender: from, message });
     });
   });
 
   it.each([
     ['an unknown kind', 99, '030504'],
-    ['trailing bytes', messageKinds['timeout-now'], '03050400'],
-    ['half an entry', messageKinds.append, '0305040201070104' + '02'],
+    ['trailing bytes', raftMessageKinds['timeout-now'], '03050400'],
+    ['half an entry', raftMessageKinds.append, '0305040201070104' + '02'],
   ])('messages are refused with %s', (_, kind, bytes) => {
     expect(() => decodeMessage(kind, Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });

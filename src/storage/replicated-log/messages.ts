@@ -61,7 +61,7 @@ export type RaftMessage =
       readonly seats: readonly Seat[];
     };
 
-export const messageKinds = {
+export const raftMessageKinds = {
   'request-vote': 1,
   vote: 2,
   append: 3,
@@ -75,10 +75,10 @@ export const messageKinds = {
 } as const;
 
 /** The kind of stream that carries a snapshot. */
-export const snapshotStream = 1;
+export const snapshotStreamKind = 1;
 
 const names = new Map<number, RaftMessage['kind']>(
-  Object.entries(messageKinds).map(([name, number]) => [number, name as RaftMessage['kind']]),
+  Object.entries(raftMessageKinds).map(([name, number]) => [number, name as RaftMessage['kind']]),
 );
 
 const writer = new ByteWriter(64 * 1024);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
-import { forSeeds } from '../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../foundation/std/testing/index.ts';
 import {
   decodeChunk,
   decodeRecord,
@@ -49,7 +49,7 @@ describe('the record format', () => {
   });
 
   it('round-trips random records', () => {
-    forSeeds(300, (prng) => {
+    forEachSeed(300, (prng) => {
       const record = randomRecord(prng);
       expect(decodeRecord(encodeRecord(record))).toEqual(record);
     });
@@ -71,7 +71,7 @@ describe('the snapshot format', () => {
   });
 
   it('round-trips random chunks', () => {
-    forSeeds(300, (prng) => {
+    forEachSeed(300, (prng) => {
       const chunk = randomChunk(prng);
       expect(decodeChunk(encodeChunk(chunk))).toEqual(chunk);
     });

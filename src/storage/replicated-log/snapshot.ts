@@ -8,7 +8,7 @@ import { decodeChunk, encodeChunk, type SnapshotHead } from './records.ts';
  * Captures a replica's current state, to be read in chunks while it keeps running. A snapshot for its own
  * journal includes the uncommitted entries; one for another replica does not.
  */
-export function snapshotOf(
+export function createSnapshotSource(
   { state, applied }: Replica,
   { batchBytesMax }: LogBuffers,
   hasTail: boolean,
@@ -39,7 +39,7 @@ function* batches(entries: readonly LogEntry[], bytesMax: number): Generator<rea
   }
 }
 
-/** Reassembles the chunks of `snapshotOf`. */
+/** Reassembles the chunks of `createSnapshotSource`. */
 export class SnapshotReader {
   head: SnapshotHead | undefined;
   readonly chunks: Record<'state' | 'requests', Uint8Array[]> = { state: [], requests: [] };

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
-import { forSeeds, pick } from '../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../foundation/std/testing/index.ts';
 import { DeduplicationTable } from './core/requests.ts';
-import { decodeMessage, encodeMessage, messageKinds } from './messages.ts';
+import { decodeMessage, encodeMessage, raftMessageKinds } from './messages.ts';
 import { decodeChunk, decodeRecord, encodeChunk, encodeRecord } from './records.ts';
-import { chunksOf } from './testing/core-disk.ts';
+import { collectChunks } from './testing/core-disk.ts';
 import { randomEntry } from './testing/entries.ts';
 import { randomMessage } from './testing/messages.ts';
 import { randomChunk, randomRecord } from './testing/records.ts';
@@ -14,15 +14,15 @@ import { readEntries } from './wire.ts';
 function randomRequests(prng: Prng): Uint8Array {
   const requests = new DeduplicationTable(100);
   for (let at = prng.below(9); at >= 0; at--) requests.keep(`q${at}`, at, prng.bytes(prng.below(50)));
-  return chunksOf(requests.snapshot())[0] ?? new Uint8Array(0);
+  return collectChunks(requests.snapshot())[0] ?? new Uint8Array(0);
 }
 
-const messages = Object.entries(messageKinds).map(
+const messages = Object.entries(raftMessageKinds).map(
   ([name, kind]) =>
     [
       `messages: ${name}`,
       (prng: Prng) =>
-        encodeMessage(randomMessage(prng, name as keyof typeof messageKinds), { id: 1, mark: 300 }),
+        encodeMessage(randomMessage(prng, name as keyof typeof raftMessageKinds), { id: 1, mark: 300 }),
       (bytes: Uint8Array) => decodeMessage(kind, bytes),
     ] as const,
 );
@@ -43,14 +43,14 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
 
 describe.each(formats)('%s', (_, whole, read) => {
   it('valid encodings decode without error', () => {
-    forSeeds(50, (prng) => {
+    forEachSeed(50, (prng) => {
       expect(() => read(whole(prng))).not.toThrow();
     });
   });
 
   it('corrupted encodings decode or throw MalformedBytes, in bounded time and memory', () => {
     const before = process.memoryUsage().arrayBuffers;
-    forSeeds(600, (prng) => {
+    forEachSeed(600, (prng) => {
       const good = whole(prng);
       const damaged = pick(prng, [flipped, cut, overwritten, garbage])(prng, Buffer.from(good));
       try {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
-import { forSeeds } from '../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../foundation/std/testing/index.ts';
 import type { LogEntry } from './core/entry.ts';
 import { limits } from './limits.ts';
 import { randomEntry, votersWithIds } from './testing/entries.ts';
@@ -33,7 +33,7 @@ describe('the entry format', () => {
   });
 
   it('round-trips a sequence of random entries', () => {
-    forSeeds(300, (prng) => {
+    forEachSeed(300, (prng) => {
       const entries = Array.from({ length: prng.below(5) }, () => randomEntry(prng));
       const bytes = Buffer.concat(entries.map(({ encoded }) => encoded));
       expect(readEntries(new ByteReader(bytes))).toEqual(entries);

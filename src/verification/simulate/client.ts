@@ -4,7 +4,7 @@ import { keyHeader } from '../../foundation/std/index.ts';
 import { type Calls, createCalls, type Discovery } from '../../network/calls/index.ts';
 import { createRegistryClient } from '../../network/registry/client/index.ts';
 import { limits } from './limits.ts';
-import type { Outcomes } from './outcomes.ts';
+import type { CallOutcomeCounter } from './outcomes.ts';
 import type { Simulated } from './scenario.ts';
 
 export interface ClientSettings {
@@ -20,7 +20,7 @@ export interface ClientSettings {
 export function connectClient(
   from: Discovery | readonly string[],
   { clusterKey, routed }: ClientSettings,
-  outcomes: Outcomes,
+  outcomes: CallOutcomeCounter,
 ): Pick<Simulated, 'client' | 'request'> & { close(): Promise<unknown> } {
   const host = nodeHost({ faultsAllowed: false });
   const registry =

@@ -1,44 +1,48 @@
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { type Engine, engines, openDatabaseOn } from '../../storage/database/engines/index.ts';
+import {
+  type DatabaseEngine,
+  engineFactory,
+  openDatabaseOnEngine,
+} from '../../storage/database/engines/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
-import { runIn, type VirtualProcess } from '../virtual-node/index.ts';
-import { withFaults } from './engine.ts';
+import { runInThread, type VirtualProcess } from '../virtual-node/index.ts';
+import { withDatabaseFaults } from './engine.ts';
 import { engineApplicationName, simulatedDatabaseUrl } from './postgres/address.ts';
-import type { World } from './world.ts';
+import type { RunFaultsAndLog } from './world.ts';
 
-type Open = typeof engines.open;
+type Open = typeof engineFactory.open;
 type Opened = Parameters<Open>;
 
 /** The databases of one run. The instances of a service share one SQLite engine, as they would a file. */
-export class Databases {
-  readonly #world: World;
+export class SimulatedDatabases {
+  readonly #world: RunFaultsAndLog;
   /** Owns the timers of the SQLite engines. */
   readonly #sqlite: VirtualProcess;
-  readonly #files = new Map<string, Promise<Engine>>();
+  readonly #files = new Map<string, Promise<DatabaseEngine>>();
   readonly #firstOpened = new Map<string, Opened>();
   readonly #direct = new Map<string, Database<AnyTables>>();
   /** The database of each program, which it may share with another. */
   #aliases: ReadonlyMap<string, string> = new Map();
 
-  constructor(world: World) {
+  constructor(world: RunFaultsAndLog) {
     this.#world = world;
     this.#sqlite = world.universe.spawn({ name: sqliteProcess, env: {} });
   }
 
   /** Takes the place of `engines.open` in a simulated process. */
-  async open(process: VirtualProcess, open: Open, ...[place, options]: Opened): Promise<Engine> {
+  async open(process: VirtualProcess, open: Open, ...[place, options]: Opened): Promise<DatabaseEngine> {
     const service = process.env.HOLDFAST_SERVICE;
     if (service !== undefined && !this.#firstOpened.has(service))
       this.#firstOpened.set(service, [place, options]);
     const file = 'file' in place && place.file !== ':memory:' ? place.file : undefined;
     if (file !== undefined && !this.#files.has(file)) {
-      const shared = (): Promise<Engine> =>
+      const shared = (): Promise<DatabaseEngine> =>
         open(place, { ...options, host: nodeHost({ faultsAllowed: false }) });
-      this.#files.set(file, runIn(this.#sqlite, shared));
+      this.#files.set(file, runInThread(this.#sqlite, shared));
     }
     const engine = await (this.#files.get(file ?? '') ?? open(markedAsEngine(place), options));
-    return withFaults(engine, this.#world, process, file !== undefined);
+    return withDatabaseFaults(engine, this.#world, process, file !== undefined);
   }
 
   /** Prepares the workload's own access to each service's database. Call it in the workload's process. */
@@ -53,8 +57,8 @@ export class Databases {
     for (const [service, [place, { plugins, statementTimeoutMs }]] of this.#firstOpened) {
       const options = { host, plugins, statementTimeoutMs };
       const engine =
-        'file' in place ? await this.#files.get(place.file) : await engines.open(place, options);
-      if (engine !== undefined) this.#direct.set(service, await openDatabaseOn(engine, options));
+        'file' in place ? await this.#files.get(place.file) : await engineFactory.open(place, options);
+      if (engine !== undefined) this.#direct.set(service, await openDatabaseOnEngine(engine, options));
     }
   }
 

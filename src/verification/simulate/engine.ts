@@ -1,21 +1,21 @@
 import {
+  type DatabaseEngine,
   DatabaseUnavailable,
-  type Engine,
-  OutcomeUnknown,
-  type Session,
+  OutcomeUnknownError,
+  type TransactionSession,
 } from '../../storage/database/engines/index.ts';
 import type { VirtualProcess } from '../virtual-node/index.ts';
 import {
-  applicationSite,
+  applicationCallSite,
   describeStatement,
   type FaultPoint,
   isPlatformTable,
-  tablesOf,
+  tableNamesInSql,
 } from './points.ts';
-import type { World } from './world.ts';
+import type { RunFaultsAndLog } from './world.ts';
 
-type Statement = Parameters<Session['query']>[0];
-type Result = Awaited<ReturnType<Session['query']>>;
+type Statement = Parameters<TransactionSession['query']>[0];
+type Result = Awaited<ReturnType<TransactionSession['query']>>;
 
 /**
  * Matches the heartbeat tables. Heartbeats never stop, so they count neither as activity nor as fault points.
@@ -24,7 +24,7 @@ const heartbeat = /holdfast_\w*_(members|readers)/i;
 const write = /^\s*(?!select|with|\s)|^\s*with\b.*\b(insert into|delete from|update \S+ set)\b/is;
 
 interface EngineUser {
-  readonly world: World;
+  readonly world: RunFaultsAndLog;
   readonly process: VirtualProcess;
   readonly isShared: boolean;
 }
@@ -34,12 +34,12 @@ interface EngineUser {
  * it outlives the process, and its statements would otherwise take no time, so that no two processes could
  * interleave.
  */
-export function withFaults(
-  engine: Engine,
-  world: World,
+export function withDatabaseFaults(
+  engine: DatabaseEngine,
+  world: RunFaultsAndLog,
   process: VirtualProcess,
   isShared: boolean,
-): Engine {
+): DatabaseEngine {
   const user = { world, process, isShared };
   const reserve = engine.reserve?.bind(engine);
   const slowly = async <T>(work: () => Promise<T>): Promise<T> => {
@@ -62,7 +62,7 @@ export function withFaults(
       const isMigration = options.kind !== undefined && options.kind !== 'exclusive';
       return slowly(async () => new FallibleSession(await engine.begin(options), user, isMigration));
     },
-    reserve: reserve && (async () => withFaults(await reserve(), world, process, isShared)),
+    reserve: reserve && (async () => withDatabaseFaults(await reserve(), world, process, isShared)),
     schemaChanged: async () => engine.schemaChanged?.(),
     settled: () => engine.settled(),
     isReady: () => engine.isReady(),
@@ -82,24 +82,28 @@ async function reach(user: EngineUser, point: FaultPoint): Promise<void> {
 }
 
 /** Returns the fault point after a read, or undefined for the platform's own polling. */
-function pointAfterRead(world: World, statement: Statement, { rows }: Result): FaultPoint | undefined {
-  const tables = statement.sql.includes('holdfast_') ? [] : tablesOf(statement.sql);
+function pointAfterRead(
+  world: RunFaultsAndLog,
+  statement: Statement,
+  { rows }: Result,
+): FaultPoint | undefined {
+  const tables = statement.sql.includes('holdfast_') ? [] : tableNamesInSql(statement.sql);
   if (tables.length === 0) return undefined;
 
   const detail = `${describeStatement(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
-  const site = world.needsSites ? applicationSite() : undefined;
+  const site = world.needsSites ? applicationCallSite() : undefined;
   return { kind: 'read', phase: 'after', tables, detail, rows, site };
 }
 
-class FallibleSession implements Session {
-  readonly #session: Session;
+class FallibleSession implements TransactionSession {
+  readonly #session: TransactionSession;
   readonly #user: EngineUser;
   readonly #isMigration: boolean;
   readonly #writes: Statement[] = [];
   #lastRead: FaultPoint | undefined;
   #site: string | undefined;
 
-  constructor(session: Session, user: EngineUser, isMigration: boolean) {
+  constructor(session: TransactionSession, user: EngineUser, isMigration: boolean) {
     this.#session = session;
     this.#user = user;
     this.#isMigration = isMigration;
@@ -122,7 +126,7 @@ class FallibleSession implements Session {
     const hasRows = result.rows.length > 0 || (result.numAffectedRows ?? 0n) > 0n;
     if (hasRows && write.test(statement.sql)) {
       this.#writes.push(statement);
-      if (world.needsSites) this.#site ??= applicationSite();
+      if (world.needsSites) this.#site ??= applicationCallSite();
       return result;
     }
 
@@ -172,7 +176,7 @@ class FallibleSession implements Session {
     if (!lost && !isForced) return undefined;
 
     const cause = new Error('The connection was lost.');
-    if (isApplied || lost?.random.chance(0.5)) return new OutcomeUnknown(cause);
+    if (isApplied || lost?.random.chance(0.5)) return new OutcomeUnknownError(cause);
     // The transaction is known to have rolled back, so the error is transient and its callback runs again.
     return new DatabaseUnavailable(cause, { isTransient: true });
   }
@@ -185,5 +189,5 @@ class FallibleSession implements Session {
 
 function writtenTablesOf(sql: string): string[] {
   const targets = sql.match(/\b(into|delete\s+from|(?<!do |for |key )update)\s+\S+/gi);
-  return targets === null ? ['schema'] : tablesOf(targets.join(' '));
+  return targets === null ? ['schema'] : tableNamesInSql(targets.join(' '));
 }

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { addressOf, type VirtualProcess } from '../virtual-node/index.ts';
 import { parseIfJson } from './calls/values.ts';
-import { durationOf, type Fault, type World } from './world.ts';
+import { formatFaultDuration, type InjectedFault, type RunFaultsAndLog } from './world.ts';
 
 /** A mock of an outside API. */
 export type External = (request: Request) => Response | Promise<Response>;
@@ -23,13 +23,13 @@ const mayBeJson = /[/+]json|^text\/plain/;
 const troubles = ['slow', 'down', '429', '500', 'lost'] as const;
 type Trouble = (typeof troubles)[number];
 
-const troubleOf = ({ durationMs }: Fault): Trouble =>
+const troubleOf = ({ durationMs }: InjectedFault): Trouble =>
   troubles[Math.floor(durationMs * 1_000) % troubles.length] as Trouble;
 
-function describe(fault: Fault, what: string): string {
+function describe(fault: InjectedFault, what: string): string {
   return {
-    slow: `takes ${durationOf(fault)} for ${what}`,
-    down: `is down for ${durationOf(fault)}`,
+    slow: `takes ${formatFaultDuration(fault)} for ${what}`,
+    down: `is down for ${formatFaultDuration(fault)}`,
     429: `refuses ${what} with 429`,
     500: `fails ${what} with 500`,
     lost: `carries out ${what}, but the response is lost`,
@@ -43,13 +43,13 @@ export class ExternalServer {
   readonly accepted: ReceivedRequest[] = [];
   /** The JSON of the responses to those requests, for the ids and tokens that they issue. */
   readonly responses = new WeakMap<ReceivedRequest, unknown>();
-  readonly #world: World;
+  readonly #world: RunFaultsAndLog;
   readonly #origin: URL;
   readonly #handle: External;
   readonly #process: VirtualProcess;
   #downUntilMs = 0;
 
-  constructor(world: World, origin: string, handle: External) {
+  constructor(world: RunFaultsAndLog, origin: string, handle: External) {
     this.#world = world;
     this.#origin = new URL(origin);
     this.#handle = handle;
@@ -68,7 +68,7 @@ export class ExternalServer {
     if (body === undefined) return;
     const what = `${method} ${path.split('?', 1)}`;
     const world = this.#world;
-    const reach = async (phase: 'before' | 'after'): Promise<World['forcedFailure']> => {
+    const reach = async (phase: 'before' | 'after'): Promise<RunFaultsAndLog['forcedFailure']> => {
       const held = sender && world.reach(sender, { kind: 'request', phase, tables: [this.#origin.host] });
       const failure = world.takeForcedFailure();
       await held;

@@ -3,7 +3,7 @@ import { http2Frames, startsHttp2 } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 
 /** A request, a response or other bytes of a connection, as the run's event log shows them. */
-export interface Message {
+export interface LoggedNetworkMessage {
   readonly type: 'request' | 'response';
   /** A label for the exchange, without the parts that vary between runs: `POST /orders`. */
   readonly label: string;
@@ -47,7 +47,7 @@ export class Conversation {
     return !/\r\nsec-websocket-key:/i.test(bytes.toString('latin1'));
   }
 
-  read(bytes: Buffer, isClient: boolean): Message[] {
+  read(bytes: Buffer, isClient: boolean): LoggedNetworkMessage[] {
     this.#protocol ??= protocolOf(bytes);
     if (this.#protocol === 'link') return this.#frames(bytes, isClient);
     if (this.#protocol === 'http')
@@ -66,7 +66,7 @@ export class Conversation {
     ];
   }
 
-  #http(detail: string, isClient: boolean, id = 0): Message {
+  #http(detail: string, isClient: boolean, id = 0): LoggedNetworkMessage {
     const [, start, body = ''] =
       /^([A-Z]+ \S+|HTTP\/1\.[01] \d+) [\s\S]*?\r\n\r\n([\s\S]*)$/.exec(detail) ?? [];
     const content = (start === undefined ? detail : body).replace(/(^|\r\n)[0-9a-f]+\r\n(\r\n$)?/g, '');
@@ -75,8 +75,8 @@ export class Conversation {
     return start === undefined ? { ...message, isContinued: true } : message;
   }
 
-  #frames(bytes: Buffer, isClient: boolean): Message[] {
-    const messages: Message[] = [];
+  #frames(bytes: Buffer, isClient: boolean): LoggedNetworkMessage[] {
+    const messages: LoggedNetworkMessage[] = [];
     let offset = bytes.subarray(0, linkMagic.length).equals(linkMagic) ? linkMagic.length : 0;
     while (offset + 12 <= bytes.length) {
       const type = bytes[offset + 4];
@@ -115,7 +115,7 @@ export class Conversation {
     id: number,
     payload: Buffer,
     isClient: boolean,
-  ): Message | undefined {
+  ): LoggedNetworkMessage | undefined {
     const isResponse = !isClient && (type === frames.streamData || type === frames.streamEnd);
     if (isResponse ? !this.#forwarded.delete(id) : type !== frames.streamOpen) return undefined;
     const text = payload.toString('utf8', 0, limits.bodyLengthMax);
@@ -141,7 +141,7 @@ export class Conversation {
     start: string | undefined,
     body: string,
     detail: string,
-  ): Message {
+  ): LoggedNetworkMessage {
     const step =
       isRequest && /^POST \/_holdfast\/participant/.test(start ?? '')
         ? /"phase":"(\w+)"/.exec(body)?.[1]

@@ -4,7 +4,7 @@ import { describeError, errorCodes, HoldfastError } from '../../foundation/std/i
 /** How often each operation had each outcome: `ok`, a declared failure, an error code or a status. */
 export type OutcomeCounts = Record<string, Record<string, number>>;
 
-export interface Outcome {
+export interface WorkloadCallOutcome {
   readonly operation: string;
   readonly name: string;
   /** When the call began, on the clock of `performance.now()`. */
@@ -18,20 +18,20 @@ export interface Outcome {
   readonly isRefusal?: boolean | undefined;
 }
 
-type Ending = Omit<Outcome, 'operation' | 'startMs'>;
+type Ending = Omit<WorkloadCallOutcome, 'operation' | 'startMs'>;
 
 /**
  * Counts the outcomes of the workload's calls, to distinguish a run that passed from one that tested nothing.
  */
-export class Outcomes {
+export class CallOutcomeCounter {
   readonly counts: OutcomeCounts = {};
   /** Successes and declared failures. */
   expectedCount = 0;
   isRecording = true;
   readonly #errors = new Map<string, number>();
-  readonly #onOutcome: ((outcome: Outcome) => void) | undefined;
+  readonly #onOutcome: ((outcome: WorkloadCallOutcome) => void) | undefined;
 
-  constructor(onOutcome?: (outcome: Outcome) => void) {
+  constructor(onOutcome?: (outcome: WorkloadCallOutcome) => void) {
     this.#onOutcome = onOutcome;
   }
 
@@ -73,7 +73,7 @@ export class Outcomes {
 
   /** Counts an outcome that the caller has already classified. */
   count(operation: string, outcome: string): void {
-    addCounts(this.counts, { [operation]: { [outcome]: 1 } });
+    addOutcomeCounts(this.counts, { [operation]: { [outcome]: 1 } });
   }
 
   #record<T>(
@@ -86,7 +86,7 @@ export class Outcomes {
     const add = (ending: Ending): void => {
       if (!this.isRecording) return;
       const text = `${operation}: ${ending.error}`;
-      addCounts(this.counts, { [operation]: { [ending.name]: 1 } });
+      addOutcomeCounts(this.counts, { [operation]: { [ending.name]: 1 } });
       if (ending.error === undefined) this.expectedCount += 1;
       else this.#errors.set(text, (this.#errors.get(text) ?? 0) + 1);
       this.#onOutcome?.({ ...ending, operation, startMs });
@@ -118,7 +118,7 @@ function endingOf(error: unknown): Ending {
   };
 }
 
-export function addCounts(total: OutcomeCounts, more: OutcomeCounts): void {
+export function addOutcomeCounts(total: OutcomeCounts, more: OutcomeCounts): void {
   for (const [operation, outcomes] of Object.entries(more)) {
     const counts = total[operation] ?? {};
     for (const [outcome, count] of Object.entries(outcomes))
@@ -129,7 +129,7 @@ export function addCounts(total: OutcomeCounts, more: OutcomeCounts): void {
 
 /** Records a call of `fetch`. */
 export function recordFetch(
-  outcomes: Outcomes,
+  outcomes: CallOutcomeCounter,
   fetch: typeof globalThis.fetch,
   ...[input, init]: Parameters<typeof fetch>
 ): Promise<Response> {

@@ -22,7 +22,7 @@ export interface FaultPoint {
 }
 
 /** For example `after reading vouchers`. */
-export function describePoint({ kind, phase, tables }: FaultPoint): string {
+export function describeFaultPoint({ kind, phase, tables }: FaultPoint): string {
   const action = { read: 'reading', commit: 'a commit to', request: 'a request to' }[kind];
   return `${phase} ${action} ${tables.join(', ')}`;
 }
@@ -43,7 +43,7 @@ export const isPlatformTable = (table: string): boolean =>
 const tableName = /\b(?:from|join|into|(?<!do |for |key )update)\s+(?:only\s+)?((?:"?\w+"?\.)?"?\w+)/gi;
 
 /** The tables that a statement names, in order and without their schemas. */
-export function tablesOf(sql: string): string[] {
+export function tableNamesInSql(sql: string): string[] {
   const names = [...sql.matchAll(tableName)].map(([, name = '']) => name.replaceAll('"', ''));
   return [...new Set(names.map((name) => (isPlatformTable(name) ? name : name.replace(/^\w+\./, ''))))];
 }
@@ -54,7 +54,7 @@ const framesMax = 60;
 /**
  * Returns the innermost file and line of the application on the current stack, including awaiting callers.
  */
-export function applicationSite(): string | undefined {
+export function applicationCallSite(): string | undefined {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = framesMax;
   const { stack = '' } = new Error();
@@ -72,13 +72,13 @@ export function applicationSite(): string | undefined {
 }
 
 /** Whether a point concerns only the platform's own tables. */
-export const isBookkeeping = ({ tables }: FaultPoint): boolean => tables.every(isPlatformTable);
+export const touchesOnlyPlatformTables = ({ tables }: FaultPoint): boolean => tables.every(isPlatformTable);
 
 export const isApplicationCommit = (point: FaultPoint): boolean =>
-  point.kind === 'commit' && !isBookkeeping(point);
+  point.kind === 'commit' && !touchesOnlyPlatformTables(point);
 
 /** Whether a commit enqueues work for a job, a consumer or a saga, or is made by one of those. */
-export const isHandoff = ({ kind, tables }: FaultPoint): boolean =>
+export const isBackgroundWorkCommit = ({ kind, tables }: FaultPoint): boolean =>
   kind === 'commit' &&
   tables.some(
     (table) => table === 'redis.bull' || (isPlatformTable(table) && table !== 'holdfast_idempotency'),

@@ -2,14 +2,14 @@ import type { Api } from '../../application/api/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Environment, VirtualProcess } from '../virtual-node/index.ts';
 import type { CallSource, DescribedOperation } from './calls/call.ts';
-import type { Directory } from './directory.ts';
+import type { SimulatedDiscovery } from './directory.ts';
 import type { SchemaSource } from './programs/migration/schema.ts';
 import { type StandaloneProgram, startStandalone } from './programs/standalone.ts';
-import { infrastructure } from './traffic.ts';
-import type { World } from './world.ts';
+import { infrastructureProcesses } from './traffic.ts';
+import type { RunFaultsAndLog } from './world.ts';
 
 /** One process of the simulated system. It reports its state to its parent, as under `holdfast up`. */
-export interface Program {
+export interface SimulatedProgram {
   readonly service: string;
   readonly instance: string;
   readonly port: number;
@@ -19,7 +19,7 @@ export interface Program {
   /** Set for a program that does not use Holdfast, and so does not report its state. */
   readonly standalone?: StandaloneProgram | undefined;
   /** Runs in the simulated process, at each of its starts. */
-  main(directory: Directory): Promise<unknown>;
+  main(directory: SimulatedDiscovery): Promise<unknown>;
 }
 
 export interface StartedServer {
@@ -29,10 +29,10 @@ export interface StartedServer {
 }
 
 /** What is simulated. */
-export interface Plan {
-  readonly programs: readonly Program[];
+export interface SimulationPlan {
+  readonly programs: readonly SimulatedProgram[];
   /** In a rollout, the new release of the programs that are replaced. */
-  readonly successors?: readonly Program[] | undefined;
+  readonly successors?: readonly SimulatedProgram[] | undefined;
   readonly clusterKey: string;
   readonly apis: readonly Api[];
   /** The services whose public operations the gateway has routes for. */
@@ -48,15 +48,15 @@ export interface Plan {
 
 /** Starts the programs, and restarts each after a crash. Resolves when all are ready and registered. */
 export async function startPrograms(
-  world: World,
-  programs: readonly Program[],
-  directory: Directory,
+  world: RunFaultsAndLog,
+  programs: readonly SimulatedProgram[],
+  directory: SimulatedDiscovery,
 ): Promise<void> {
   for (const { port } of programs) world.universe.network.reserve({ host: 'localhost', port });
-  const startOne = (program: Program): Promise<void> =>
+  const startOne = (program: SimulatedProgram): Promise<void> =>
     new Promise((ready) => start(world, program, directory, ready));
 
-  const registries = programs.filter(({ service }) => service === infrastructure.registry);
+  const registries = programs.filter(({ service }) => service === infrastructureProcesses.registry);
   await Promise.all(registries.map(startOne));
 
   const others = Map.groupBy(
@@ -70,9 +70,9 @@ export async function startPrograms(
 }
 
 function start(
-  world: World,
-  program: Program,
-  directory: Directory,
+  world: RunFaultsAndLog,
+  program: SimulatedProgram,
+  directory: SimulatedDiscovery,
   onFirstReady: (() => void) | undefined,
 ): void {
   const { instance: name, env, args } = program;
@@ -116,7 +116,7 @@ function start(
     onExit,
   });
 
-  if (program.service !== infrastructure.registry) world.fallible.add(process);
+  if (program.service !== infrastructureProcesses.registry) world.fallible.add(process);
   const restart = (): void => start(world, world.replacements.get(name) ?? program, directory, undefined);
   process.onCrash.add(() => world.restartLater(name, restart));
   process.after(0, () => void program.main(directory));

@@ -8,48 +8,50 @@ import {
 } from '../../foundation/std/index.ts';
 import {
   currentProcess,
-  LeftSimulation,
-  leave,
-  type Universe,
+  SimulationEscapeError,
+  throwSimulationEscape,
+  type VirtualCluster,
   type VirtualProcess,
 } from '../virtual-node/index.ts';
-import type { Call, Reply } from './calls/call.ts';
+import type { CallReply, SimulatedCall } from './calls/call.ts';
 import { connectClient } from './client.ts';
-import { Databases } from './databases.ts';
-import { Directory } from './directory.ts';
+import { SimulatedDatabases } from './databases.ts';
+import { SimulatedDiscovery } from './directory.ts';
 import { ExternalServer } from './externals.ts';
 import { limits } from './limits.ts';
-import { Outcomes } from './outcomes.ts';
-import { ServerUnusable } from './postgres/errors.ts';
+import { CallOutcomeCounter } from './outcomes.ts';
+import { ServerUnusableError } from './postgres/errors.ts';
 import type { ServerState, SimulatedServers } from './programs/servers.ts';
-import { type Plan, type Program, startPrograms } from './programs.ts';
+import { type SimulatedProgram, type SimulationPlan, startPrograms } from './programs.ts';
 import type { ScenarioSettings, Simulated } from './scenario.ts';
-import { PlatformWork } from './tables/platform-work.ts';
+import { PlatformBackgroundWork } from './tables/platform-work.ts';
 import { SqlStore } from './tables/sql-store.ts';
-import type { BackgroundWork, TableStore, Tables } from './tables/store.ts';
-import type { World } from './world.ts';
+import type { BackgroundWork, RowsByTable, TableStore } from './tables/store.ts';
+import type { RunFaultsAndLog } from './world.ts';
 
-const runs = new WeakMap<Universe, Run>();
+const runs = new WeakMap<VirtualCluster, SimulationRun>();
 
-export const runOf = (process: VirtualProcess): Run | undefined => runs.get(process.universe);
-export const currentRun = (): Run => must(runOf(must(currentProcess(), 'a simulated process')), 'a run');
+export const simulationRunOf = (process: VirtualProcess): SimulationRun | undefined =>
+  runs.get(process.universe);
+export const currentRun = (): SimulationRun =>
+  must(simulationRunOf(must(currentProcess(), 'a simulated process')), 'a run');
 
 /** Whether an error says that the system cannot be simulated, as opposed to showing a bug in it. */
 export const endsSimulation = (error: unknown): boolean =>
-  error instanceof LeftSimulation || error instanceof ServerUnusable;
+  error instanceof SimulationEscapeError || error instanceof ServerUnusableError;
 
-const originOf = ({ port }: Program): string => `http://127.0.0.1:${port}`;
+const originOf = ({ port }: SimulatedProgram): string => `http://127.0.0.1:${port}`;
 
 /** The instances of a program share one address. */
-const serviceOriginOf = ({ port, standalone }: Program): string =>
+const serviceOriginOf = ({ port, standalone }: SimulatedProgram): string =>
   `http://127.0.0.1:${standalone?.servicePort ?? port}`;
 
 /** One simulated run: the services, their client, and the faults that they get. */
-export class Run {
-  readonly world: World;
-  readonly plan: Plan;
-  readonly outcomes = new Outcomes();
-  readonly databases: Databases;
+export class SimulationRun {
+  readonly world: RunFaultsAndLog;
+  readonly plan: SimulationPlan;
+  readonly outcomes = new CallOutcomeCounter();
+  readonly databases: SimulatedDatabases;
   readonly client: VirtualProcess;
   /** The mocks of outside APIs, by origin. */
   readonly externals = new Map<string, ExternalServer>();
@@ -57,7 +59,7 @@ export class Run {
   readonly background: BackgroundWork[] = [];
   /** The services that have an `authenticate` of their own. `findAuthenticators` fills it. */
   readonly selfAuthenticating = new Set<string>();
-  lastCall: Call | undefined;
+  lastCall: SimulatedCall | undefined;
   /** Sees each `fetch` of the client. */
   onFetch: ((request: Request, response: Promise<Response>) => void) | undefined;
   /** Lets a rollout hold each call of the client until the promise resolves. */
@@ -65,11 +67,11 @@ export class Run {
   readonly #servers: SimulatedServers;
   #simulated: Simulated | undefined;
 
-  constructor(world: World, plan: Plan, servers: SimulatedServers) {
+  constructor(world: RunFaultsAndLog, plan: SimulationPlan, servers: SimulatedServers) {
     this.world = world;
     this.plan = plan;
     this.#servers = servers;
-    this.databases = new Databases(world);
+    this.databases = new SimulatedDatabases(world);
     this.client = world.universe.spawn({ name: 'client', env: { ...process.env } });
     runs.set(world.universe, this);
   }
@@ -135,7 +137,7 @@ export class Run {
   // The remaining methods run in the client's process.
 
   /** Sends a call straight to the instance of this number, or without one as an ordinary client would. */
-  async send(call: Call, instance?: number): Promise<Reply> {
+  async send(call: SimulatedCall, instance?: number): Promise<CallReply> {
     const isDirect = instance !== undefined;
     const address = (service: string): string => {
       const program = isDirect ? this.#programOf(service, instance) : undefined;
@@ -169,7 +171,7 @@ export class Run {
       this.stores.push(await SqlStore.open(service, this.databases.get(service)));
   }
 
-  async snapshot(): Promise<Tables> {
+  async snapshot(): Promise<RowsByTable> {
     return Object.assign({}, ...(await Promise.all(this.stores.map((store) => store.snapshot()))));
   }
 
@@ -195,7 +197,7 @@ export class Run {
     for (const work of this.background) await work.fire(timer);
   }
 
-  #programOf(service: string, number: number): Program | undefined {
+  #programOf(service: string, number: number): SimulatedProgram | undefined {
     const programs = this.plan.programs.filter((program) => program.service === service);
     return programs[number % programs.length];
   }
@@ -203,7 +205,7 @@ export class Run {
   async #start(served: ServerState): Promise<Simulated> {
     const { world, client, outcomes, databases } = this;
     const { programs } = this.plan;
-    const directory = new Directory(
+    const directory = new SimulatedDiscovery(
       world,
       programs.map(({ service }) => service),
     );
@@ -215,7 +217,10 @@ export class Run {
       world.busy(limits.quietMs);
     };
     this.background.push(
-      new PlatformWork(new Map(databases.services.map((name) => [name, databases.get(name)])), skip),
+      new PlatformBackgroundWork(
+        new Map(databases.services.map((name) => [name, databases.get(name)])),
+        skip,
+      ),
     );
 
     const address = (name: string): string => {
@@ -223,7 +228,7 @@ export class Run {
       if (found?.service === name) return serviceOriginOf(found);
       return found
         ? originOf(found)
-        : leave(client, `called ${name}`, 'add it or a stand-in to the services');
+        : throwSimulationEscape(client, `called ${name}`, 'add it or a stand-in to the services');
     };
     const hasRegistry = programs.some(({ service }) => service === 'registry');
     const calls = connectClient(hasRegistry ? [address('registry')] : directory, this.plan, outcomes);

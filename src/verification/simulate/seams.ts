@@ -1,17 +1,17 @@
 import fs from 'node:fs';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createCalls, type RequestOptions } from '../../network/calls/index.ts';
-import { engines } from '../../storage/database/engines/index.ts';
-import type { Patches, VirtualProcess } from '../virtual-node/index.ts';
+import { engineFactory } from '../../storage/database/engines/index.ts';
+import type { PatchSet, VirtualProcess } from '../virtual-node/index.ts';
 import { sqliteProcess } from './databases.ts';
 import { recordFetch } from './outcomes.ts';
-import { runOf } from './run.ts';
-import { durationOf } from './world.ts';
+import { simulationRunOf } from './run.ts';
+import { formatFaultDuration } from './world.ts';
 
 /** Patches the few parts of the platform for which virtualizing Node is not enough. */
-export function patchPlatform(patches: Patches): void {
-  patches.replace(engines, 'open', (process, open) => (place, options) => {
-    return runOf(process)?.databases.open(process, open, place, options) ?? open(place, options);
+export function patchPlatform(patches: PatchSet): void {
+  patches.replace(engineFactory, 'open', (process, open) => (place, options) => {
+    return simulationRunOf(process)?.databases.open(process, open, place, options) ?? open(place, options);
   });
   // Skip fsync of SQLite's write-ahead log, because a simulated crash ends only a process, not its machine.
   patches.replace(fs.promises, 'open', (process, open) => {
@@ -32,11 +32,11 @@ export function patchPlatform(patches: Patches): void {
         const isCandidate = idempotent && !/^\/_holdfast\/(events|coordinator)/.test(path);
         const fault =
           isCandidate &&
-          runOf(process)?.world.strikes(
+          simulationRunOf(process)?.world.strikes(
             'duplicate',
             process.name,
             what,
-            (each) => `will send ${what} again after ${durationOf(each)}`,
+            (each) => `will send ${what} again after ${formatFaultDuration(each)}`,
           );
         if (fault)
           process.after(fault.durationMs, () =>
@@ -46,7 +46,7 @@ export function patchPlatform(patches: Patches): void {
       },
   );
   patches.replace(globalThis, 'fetch', (process, fetch) => (input, init) => {
-    const run = runOf(process);
+    const run = simulationRunOf(process);
     if (run?.client !== process) return fetch(input, init);
     if (run.onFetch === undefined)
       return whenAdmitted(process, () => recordFetch(run.outcomes, fetch, input, init));
@@ -59,7 +59,7 @@ export function patchPlatform(patches: Patches): void {
 }
 
 function whenAdmitted<T>(process: VirtualProcess, send: () => Promise<T>): Promise<T> {
-  const run = runOf(process);
+  const run = simulationRunOf(process);
   const admission = run?.client === process ? run.beforeCall?.() : undefined;
   return admission === undefined ? send() : admission.then(send);
 }

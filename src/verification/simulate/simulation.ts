@@ -2,30 +2,35 @@ import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { virtualizeNode } from '../virtual-node/index.ts';
 import type { CallSource } from './calls/call.ts';
-import { operationOf } from './calls/contracts.ts';
-import { scriptOf } from './calls/script.ts';
+import { describeContractOperation } from './calls/contracts.ts';
+import { scriptedCallSource } from './calls/script.ts';
 import { WorkloadRecorder } from './calls/workload.ts';
 import { unfinishedWorkName } from './explore/checks/check.ts';
-import { Explorer } from './explore/explorer.ts';
+import { StateExplorer } from './explore/explorer.ts';
 import { exploreWithInvariant } from './explore/with-invariant.ts';
-import { backgroundEnds, generatedWorkload, type IsKnown, tolerantWorkload } from './generated/scenario.ts';
-import { GeneratedCalls } from './generated/source.ts';
+import {
+  backgroundWorkInvariant,
+  generatedWorkload,
+  type IsAcceptedProblem,
+  tolerantWorkload,
+} from './generated/scenario.ts';
+import { GeneratedCallSource } from './generated/source.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
 import { firstDifference } from './programs/difference.ts';
 import { SimulatedServers } from './programs/servers.ts';
-import type { Plan } from './programs.ts';
-import { publishExploration, severityOf } from './report/exploration.ts';
+import type { SimulationPlan } from './programs.ts';
+import { findingSeverityOf, publishExploration } from './report/exploration.ts';
 import { reportFailure, type SimulationFailure } from './report/failure.ts';
 import { type Exploration, findingId } from './report/finding.ts';
 import { type RolloutRecord, RolloutRunner } from './rollout/rollouts.ts';
-import { endsSimulation, Run } from './run.ts';
+import { endsSimulation, SimulationRun } from './run.ts';
 import type { Scenario } from './scenario.ts';
 import { patchPlatform } from './seams.ts';
 import { MigratedFiles } from './seeds/migrated-files.ts';
-import { type Played, play } from './seeds/play.ts';
+import { runScenarioOnce, type ScenarioRunResult } from './seeds/play.ts';
 import { reduceFaults } from './seeds/reduce.ts';
-import { type FaultKind, faultKinds, World } from './world.ts';
+import { type FaultKind, faultKinds, RunFaultsAndLog } from './world.ts';
 
 /** What one passing seed adds to the summary. */
 export interface SeedResult {
@@ -40,7 +45,7 @@ export interface SeedResult {
 }
 
 /** What is to be replayed: a random seed, or a finding of the exploration with that seed. */
-export interface Replayed {
+export interface ReplayTarget {
   readonly seed: number;
   readonly finding?: string | undefined;
   /** Whether the scenario is explored unless that is turned off. */
@@ -53,7 +58,7 @@ export interface SimulationSettings {
   /** Where the page of a failure is written. */
   readonly reportFolder: string;
   /** Returns the sentence that says how to replay a failure. */
-  replay(replayed: Replayed): string;
+  replay(replayed: ReplayTarget): string;
 }
 
 export interface ExploreRequest {
@@ -66,11 +71,11 @@ export interface ExploreRequest {
 }
 
 /** Virtualizes Node and patches the platform, until the result is disposed of. */
-export const virtualize = (): Disposable => virtualizeNode(patchPlatform);
+export const virtualizeNodeAndPlatform = (): Disposable => virtualizeNode(patchPlatform);
 
 /** Explores one scenario on one system, and plays its seeds. Node must be virtualized meanwhile. */
 export class Simulation {
-  readonly #plan: Plan;
+  readonly #plan: SimulationPlan;
   readonly #given: Partial<Scenario>;
   /** The given scenario, with a default workload and invariant filled in if it has none. */
   readonly #scenario: Scenario;
@@ -83,14 +88,14 @@ export class Simulation {
   #hasTestedSomething: boolean;
   #hasCheckedRepetition = false;
 
-  constructor(plan: Plan, given: Partial<Scenario>, settings: SimulationSettings) {
+  constructor(plan: SimulationPlan, given: Partial<Scenario>, settings: SimulationSettings) {
     this.#plan = plan;
     this.#servers = new SimulatedServers(plan);
     this.#given = given;
     this.#settings = settings;
     this.#hasTestedSomething = given.allowOnlyErrors === true;
 
-    const isKnown: IsKnown = (check, subject) =>
+    const isKnown: IsAcceptedProblem = (check, subject) =>
       findingId(check, check === 'background' ? unfinishedWorkName(subject) : subject) in
       (given.accept ?? {});
     let { workload } = given;
@@ -98,7 +103,7 @@ export class Simulation {
       this.#source = sourceOf(plan, given);
       workload = generatedWorkload(this.#source, isKnown);
     } else if (given.invariant === undefined) workload = tolerantWorkload(workload);
-    this.#scenario = { ...given, workload, invariant: given.invariant ?? backgroundEnds(isKnown) };
+    this.#scenario = { ...given, workload, invariant: given.invariant ?? backgroundWorkInvariant(isKnown) };
     this.#rollouts =
       plan.successors && new RolloutRunner(plan.successors, this.#scenario, this.#source !== undefined);
   }
@@ -106,7 +111,7 @@ export class Simulation {
   /** Starts the services once. That loads their modules, and creates their tables. */
   async open(): Promise<void> {
     await this.#servers.open(this.#settings.postgres);
-    const world = new World(0, []);
+    const world = new RunFaultsAndLog(0, []);
     // The clock is set back, so that leases from this start have expired when a seed begins.
     world.universe.epochMs -= 60_000;
     let isStarted = false;
@@ -118,7 +123,7 @@ export class Simulation {
     };
     world.scheduler.after(500, waitForModules);
 
-    const run = new Run(world, this.#plan, this.#servers);
+    const run = new SimulationRun(world, this.#plan, this.#servers);
     try {
       await run.start({ externals: this.#given.externals });
       isStarted = true;
@@ -132,7 +137,7 @@ export class Simulation {
       );
     }
     await this.#servers.snapshot();
-    await this.#rollouts?.calibrate(this.#newRun(new World(0, [])), { isPatient: false });
+    await this.#rollouts?.calibrate(this.#newRun(new RunFaultsAndLog(0, [])), { isPatient: false });
   }
 
   async close(): Promise<void> {
@@ -148,17 +153,17 @@ export class Simulation {
     const source = invariant ? undefined : (this.#source ?? (await this.#record(seed)));
     const judging = { accept, toleratesServerErrors: source?.toleratesServerErrors === true };
     const options = { seed, faults, ignore, until: replay, isOutOfTime };
-    const playOnce = (prepare: (world: World) => void): Promise<Played> => {
-      const run = this.#newRun(new World(seed, []));
-      return play(run, this.#scenario, { isPatient: false, prepare: () => prepare(run.world) });
+    const playOnce = (prepare: (world: RunFaultsAndLog) => void): Promise<ScenarioRunResult> => {
+      const run = this.#newRun(new RunFaultsAndLog(seed, []));
+      return runScenarioOnce(run, this.#scenario, { isPatient: false, prepare: () => prepare(run.world) });
     };
     const explorer =
       source &&
-      new Explorer({
+      new StateExplorer({
         ...options,
         source,
         start: (each) => this.#startForExploration(each),
-        isFailure: (evidence) => severityOf(evidence, judging) === 'failure',
+        isFailure: (evidence) => findingSeverityOf(evidence, judging) === 'failure',
       });
     const explored = await (explorer?.explore() ?? exploreWithInvariant(playOnce, options));
 
@@ -197,7 +202,7 @@ export class Simulation {
   }
 
   /** Runs a program's first seed twice, to detect a dependency on something that is not simulated. */
-  async #checkRepetition(world: World): Promise<string | undefined> {
+  async #checkRepetition(world: RunFaultsAndLog): Promise<string | undefined> {
     if (this.#hasCheckedRepetition || !this.#plan.programs.some(({ standalone }) => standalone))
       return undefined;
     this.#hasCheckedRepetition = true;
@@ -205,13 +210,13 @@ export class Simulation {
     return firstDifference(world, run.world, this.#source?.redact);
   }
 
-  #newRun(world: World, migrates = false): Run {
+  #newRun(world: RunFaultsAndLog, migrates = false): SimulationRun {
     if (!migrates) this.#migrated.restore();
-    return new Run(world, this.#plan, this.#servers);
+    return new SimulationRun(world, this.#plan, this.#servers);
   }
 
-  async #startForExploration(seed: number): Promise<Run> {
-    const run = this.#newRun(new World(seed, []));
+  async #startForExploration(seed: number): Promise<SimulationRun> {
+    const run = this.#newRun(new RunFaultsAndLog(seed, []));
     try {
       await run.start(this.#given);
       await run.inClient('The preparation', () => run.findAuthenticators().then(() => run.openStores()));
@@ -227,7 +232,7 @@ export class Simulation {
     const run = await this.#startForExploration(seed);
     const record = async (): Promise<CallSource> => {
       const calls = await new WorkloadRecorder(run).record(this.#scenario.workload);
-      return scriptOf(calls, { given: run.simulated.given, tables: await run.snapshot() });
+      return scriptedCallSource(calls, { given: run.simulated.given, tables: await run.snapshot() });
     };
     try {
       return await run.inClient('The workload', record).finally(() => run.close());
@@ -236,21 +241,21 @@ export class Simulation {
     }
   }
 
-  #play(seed: number, only?: readonly string[]): Promise<Played> {
+  #play(seed: number, only?: readonly string[]): Promise<ScenarioRunResult> {
     const isThorough = seed % limits.thoroughSeedPeriod === 1;
-    const world = new World(seed, this.#given.faults ?? faultKinds, only && new Set(only));
+    const world = new RunFaultsAndLog(seed, this.#given.faults ?? faultKinds, only && new Set(only));
     world.needsSites = only !== undefined;
     const run = this.#newRun(world, isThorough);
     const prepare = (): unknown => this.#source && run.findAuthenticators();
     const options = { isPatient: isThorough, prepare };
-    return this.#rollouts?.play(run, options) ?? play(run, this.#scenario, options);
+    return this.#rollouts?.play(run, options) ?? runScenarioOnce(run, this.#scenario, options);
   }
 
   /**
    * Requires that some call succeeds. Faults can make all calls of a seed fail, so this is checked in a run
    * without faults.
    */
-  async #requireSuccess(seed: number, played: Played): Promise<void> {
+  async #requireSuccess(seed: number, played: ScenarioRunResult): Promise<void> {
     const { run } = played.run.world.faults.length === 0 ? played : await this.#play(seed, []);
     const { onlyError } = run.outcomes;
     if (onlyError === undefined) return;
@@ -263,7 +268,7 @@ export class Simulation {
     throw this.#report(seed, { run, failure: { error } });
   }
 
-  async #explain(seed: number, full: Played): Promise<SimulationFailure> {
+  async #explain(seed: number, full: ScenarioRunResult): Promise<SimulationFailure> {
     const again = await this.#play(seed);
     if (again.failure === undefined) {
       const difference = firstDifference(full.run.world, again.run.world, this.#source?.redact) ?? '';
@@ -274,7 +279,7 @@ export class Simulation {
     return this.#report(seed, await reduceFaults(full, (keys) => this.#play(seed, keys)));
   }
 
-  #report(seed: number, played: Played, advice = this.#replay(seed)): SimulationFailure {
+  #report(seed: number, played: ScenarioRunResult, advice = this.#replay(seed)): SimulationFailure {
     return reportFailure(seed, played, {
       folder: this.#settings.reportFolder,
       advice,
@@ -288,12 +293,12 @@ export class Simulation {
   }
 }
 
-function sourceOf({ apis, calls = [] }: Plan, { users }: Partial<Scenario>): CallSource {
+function sourceOf({ apis, calls = [] }: SimulationPlan, { users }: Partial<Scenario>): CallSource {
   if ('propose' in calls) return calls;
 
   const operations = [
     ...calls,
-    ...apis.flatMap((api) => api.bindings.map((binding) => operationOf(api, binding))),
+    ...apis.flatMap((api) => api.bindings.map((binding) => describeContractOperation(api, binding))),
   ];
   if (operations.length === 0) {
     const text =
@@ -302,5 +307,5 @@ function sourceOf({ apis, calls = [] }: Plan, { users }: Partial<Scenario>): Cal
     throw new HoldfastError('invalid_argument', text);
   }
   // A program that does not use Holdfast may respond with 500 to ordinary invalid requests.
-  return new GeneratedCalls(operations, { users, toleratesServerErrors: calls.length > 0 });
+  return new GeneratedCallSource(operations, { users, toleratesServerErrors: calls.length > 0 });
 }

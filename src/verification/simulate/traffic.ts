@@ -1,31 +1,32 @@
-import type { Carry, Endpoint, Fate } from '../virtual-node/index.ts';
+import type { DecideDelivery, DeliveryDecision, VirtualEndpoint } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
-import { Conversation, type Message } from './messages.ts';
-import { durationOf, type StoryEvent, type World } from './world.ts';
+import { Conversation, type LoggedNetworkMessage } from './messages.ts';
+import { formatFaultDuration, type RunFaultsAndLog, type RunLogEvent } from './world.ts';
 
 /** The traffic of these processes is not shown and gets no faults. */
-export const infrastructure = { registry: 'registry', 'data servers': 'data servers' } as const;
+export const infrastructureProcesses = { registry: 'registry', 'data servers': 'data servers' } as const;
 
 /** Injects faults into the messages between processes, and records the messages in the event log. */
-export class Traffic {
-  readonly #world: World;
-  readonly #conversations = new WeakMap<Endpoint, Conversation>();
-  readonly #lastReported = new WeakMap<Endpoint, StoryEvent>();
+export class TrafficFaultInjector {
+  readonly #world: RunFaultsAndLog;
+  readonly #conversations = new WeakMap<VirtualEndpoint, Conversation>();
+  readonly #lastReported = new WeakMap<VirtualEndpoint, RunLogEvent>();
   /** When the partition of each pair of processes ends. */
   readonly #partitions = new Map<string, number>();
   #conversationCount = 0;
 
-  constructor(world: World) {
+  constructor(world: RunFaultsAndLog) {
     this.#world = world;
   }
 
-  readonly carry: Carry = (from, bytes) => {
+  readonly carry: DecideDelivery = (from, bytes) => {
     const world = this.#world;
     const sender = from.process;
     const receiver = from.peer.process;
     const latencyMs = world.latencyMs(sender);
     const isQuiet =
-      Object.hasOwn(infrastructure, sender.name) || Object.hasOwn(infrastructure, receiver.name);
+      Object.hasOwn(infrastructureProcesses, sender.name) ||
+      Object.hasOwn(infrastructureProcesses, receiver.name);
     const message = bytes === undefined || isQuiet ? undefined : this.#read(from, bytes);
     if (message !== undefined) world.lastSenders.set(receiver.name, sender);
     const pair =
@@ -41,7 +42,7 @@ export class Traffic {
   };
 
   /** Returns the first message in these bytes that is eligible for a fault. */
-  #read(from: Endpoint, bytes: Buffer): Message | undefined {
+  #read(from: VirtualEndpoint, bytes: Buffer): LoggedNetworkMessage | undefined {
     const client = from.isClient ? from : from.peer;
     const conversation = this.#conversations.get(client) ?? new Conversation(this.#conversationCount++);
     this.#conversations.set(client, conversation);
@@ -60,7 +61,11 @@ export class Traffic {
     return messages.find(({ isContinued }) => !isContinued);
   }
 
-  #disturb(from: Endpoint, { label }: Message, pair: string): Fate | undefined {
+  #disturb(
+    from: VirtualEndpoint,
+    { label }: LoggedNetworkMessage,
+    pair: string,
+  ): DeliveryDecision | undefined {
     const world = this.#world;
     const sender = from.process;
     const receiver = from.peer.process;
@@ -72,7 +77,7 @@ export class Traffic {
       'partition',
       name,
       label,
-      (fault) => `is cut off from ${receiver.name} for ${durationOf(fault)}`,
+      (fault) => `is cut off from ${receiver.name} for ${formatFaultDuration(fault)}`,
     );
     if (partition !== undefined) this.#partitions.set(pair, nowMs + partition.durationMs);
     // TCP retransmits lost packets, so a message can be lost only together with its connection.
@@ -80,10 +85,15 @@ export class Traffic {
       'loss',
       name,
       label,
-      (fault) => `loses ${label}; the connection is reset after ${durationOf(fault)}`,
+      (fault) => `loses ${label}; the connection is reset after ${formatFaultDuration(fault)}`,
     );
     if (loss !== undefined) return { resetMs: nowMs + loss.durationMs };
-    const delay = world.strikes('delay', name, label, (fault) => `delays ${label} by ${durationOf(fault)}`);
+    const delay = world.strikes(
+      'delay',
+      name,
+      label,
+      (fault) => `delays ${label} by ${formatFaultDuration(fault)}`,
+    );
     return delay && { arrivalMs: nowMs + delay.durationMs };
   }
 }

@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib';
 import { Prng } from '../../foundation/std/index.ts';
-import { type Scheduler, Universe, type VirtualProcess } from '../virtual-node/index.ts';
+import { VirtualCluster, type VirtualProcess, type VirtualTimeScheduler } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
-import { describePoint, type FaultPoint, isPlatformTable } from './points.ts';
-import type { Program } from './programs.ts';
-import { Traffic } from './traffic.ts';
+import { describeFaultPoint, type FaultPoint, isPlatformTable } from './points.ts';
+import type { SimulatedProgram } from './programs.ts';
+import { TrafficFaultInjector } from './traffic.ts';
 
 export const faultKinds = [
   'crash',
@@ -19,7 +19,7 @@ export const faultKinds = [
 ] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
-export interface Fault {
+export interface InjectedFault {
   /** Identifies the fault by its injection point, and is the same in every run of the seed. */
   readonly key: string;
   readonly kind: FaultKind;
@@ -28,7 +28,7 @@ export interface Fault {
   readonly random: Prng;
 }
 
-export interface StoryEvent {
+export interface RunLogEvent {
   readonly atMs: number;
   readonly type: 'request' | 'response' | 'read' | 'commit' | 'fault' | 'note';
   readonly from: string;
@@ -43,17 +43,17 @@ export interface StoryEvent {
 }
 
 /** The injected faults and the event log (`story`) of one run. */
-export class World {
-  readonly universe: Universe;
-  readonly scheduler: Scheduler;
-  readonly story: StoryEvent[] = [];
-  readonly faults: Fault[] = [];
+export class RunFaultsAndLog {
+  readonly universe: VirtualCluster;
+  readonly scheduler: VirtualTimeScheduler;
+  readonly story: RunLogEvent[] = [];
+  readonly faults: InjectedFault[] = [];
   /** The processes that can crash, stall or have a wrong clock. */
   readonly fallible = new Set<VirtualProcess>();
   /** The names of the instances that have crashed and are not ready again. */
   readonly restarting = new Set<string>();
   /** The programs that a rollout has put in place of the planned ones, by instance. */
-  readonly replacements = new Map<string, Program>();
+  readonly replacements = new Map<string, SimulatedProgram>();
   /** The process that last sent a message to each process, by the receiver's name. */
   readonly lastSenders = new Map<string, VirtualProcess>();
   /** Whether to record each fault point's source line (`site`), which is too slow to do in every run. */
@@ -77,7 +77,7 @@ export class World {
 
   /** If `only` is given, just the faults with those keys are injected. */
   constructor(seed: number, kinds: readonly FaultKind[], only?: ReadonlySet<string>) {
-    this.universe = new Universe(seed, new Traffic(this).carry);
+    this.universe = new VirtualCluster(seed, new TrafficFaultInjector(this).carry);
     this.scheduler = this.universe.scheduler;
     this.#only = only;
     // Swarm testing: a run that omits some kinds of fault reaches states that a run with all of them does
@@ -103,8 +103,8 @@ export class World {
     kind: FaultKind,
     who: string,
     point: string,
-    describe: (fault: Fault) => string,
-  ): Fault | undefined {
+    describe: (fault: InjectedFault) => string,
+  ): InjectedFault | undefined {
     const chance = this.#chances.get(kind) ?? 0;
     if (chance === 0 || this.nowMs >= this.faultsUntilMs) return undefined;
 
@@ -153,12 +153,12 @@ export class World {
     }
     if (!process.isAlive) return undefined;
     // Outside requests get no random fault here, because faults are injected into their network messages.
-    if (kind !== 'request') this.point(process, describePoint(point));
+    if (kind !== 'request') this.point(process, describeFaultPoint(point));
     return this.onPoint?.(process, point);
   }
 
   /** Decides at random whether a process loses its database connection while it commits to these tables. */
-  strikesCommit({ name }: VirtualProcess, tables: readonly string[]): Fault | undefined {
+  strikesCommit({ name }: VirtualProcess, tables: readonly string[]): InjectedFault | undefined {
     const what = `a commit to ${tables.join(', ')}`;
     return this.strikes('commit', name, what, () => `loses its database during ${what}`);
   }
@@ -176,7 +176,7 @@ export class World {
   }
 
   /** Returns and clears the failure that the explorer has chosen for the point just reached. */
-  takeForcedFailure(): World['forcedFailure'] {
+  takeForcedFailure(): RunFaultsAndLog['forcedFailure'] {
     const failure = this.forcedFailure;
     this.forcedFailure = undefined;
     return failure;
@@ -190,13 +190,18 @@ export class World {
       process.crash();
       return;
     }
-    const pause = this.strikes('pause', name, where, (fault) => `stalls for ${durationOf(fault)} ${where}`);
+    const pause = this.strikes(
+      'pause',
+      name,
+      where,
+      (fault) => `stalls for ${formatFaultDuration(fault)} ${where}`,
+    );
     if (pause !== undefined) process.pausedUntilMs = this.nowMs + pause.durationMs;
     const jump = this.strikes(
       'clock',
       name,
       where,
-      (fault) => `has a wrong wall clock for ${durationOf(fault)}`,
+      (fault) => `has a wrong wall clock for ${formatFaultDuration(fault)}`,
     );
     if (jump === undefined) return;
     const byMs = Math.round(limits.disturbanceMsMax * (2 * jump.random.fraction() - 1));
@@ -215,7 +220,7 @@ export class World {
     return 0.1 + 2 * process.random('latency').fraction();
   }
 
-  tell(event: Omit<StoryEvent, 'atMs'>): StoryEvent {
+  tell(event: Omit<RunLogEvent, 'atMs'>): RunLogEvent {
     const stamped = { atMs: this.nowMs, ...event };
     this.story.push(stamped);
     if (event.type !== 'note') this.trace(`${event.from} ${event.text}`);
@@ -241,4 +246,5 @@ export class World {
   }
 }
 
-export const durationOf = ({ durationMs }: Fault): string => `${(durationMs / 1_000).toFixed(2)} s`;
+export const formatFaultDuration = ({ durationMs }: InjectedFault): string =>
+  `${(durationMs / 1_000).toFixed(2)} s`;

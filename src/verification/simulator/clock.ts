@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
-import type { ScheduledEvent, Timeline } from './timeline.ts';
+import type { ScheduledEvent, VirtualTimeline } from './timeline.ts';
 import type { ProcessContext } from './world.ts';
 
 /** The correct wall-clock time at the start of every simulation: 2030-01-01. */
@@ -14,7 +14,7 @@ const timerUsMin = 1;
  * The clocks of one machine: a monotonic clock that may drift, and a wall clock at an offset from it.
  */
 export class MachineClock {
-  readonly #timeline: Timeline;
+  readonly #timeline: VirtualTimeline;
   #rate = 1;
   /**
    * The monotonic clock showed `#sinceMs` when virtual time was `#sinceUs`, and runs at `#rate` from there.
@@ -24,7 +24,7 @@ export class MachineClock {
   #floorMs: number;
   #wallAheadMs: number;
 
-  constructor(timeline: Timeline, startMs: number) {
+  constructor(timeline: VirtualTimeline, startMs: number) {
     this.#timeline = timeline;
     this.#sinceUs = timeline.nowUs;
     this.#sinceMs = startMs;

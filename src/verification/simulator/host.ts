@@ -6,8 +6,8 @@ import type { PacketEndpoint } from './packets.ts';
 import { type ReceiveMessage, SimulatedProcess } from './process.ts';
 import type { ClockProfile } from './profile.ts';
 import { type NetworkNode, TcpStack } from './stream/stack.ts';
-import { Lifetime } from './timeline.ts';
-import { seedFor } from './trace.ts';
+import { EventOwner } from './timeline.ts';
+import { deriveSeed } from './trace.ts';
 import type { SimulationState } from './world.ts';
 
 /** A host's entry point. It is called again, with a new `Host`, at every restart. */
@@ -41,7 +41,7 @@ export class SimulatedHost implements Host, NetworkNode {
   readonly #damages: DiskDamage[] = [];
   #recoveredUs = 0;
   readonly #machineClock: MachineClock;
-  #system = new Lifetime();
+  #system = new EventOwner();
   #process: SimulatedProcess;
   #program: Program | undefined;
   #incarnations = 0;
@@ -50,7 +50,7 @@ export class SimulatedHost implements Host, NetworkNode {
     this.#world = world;
     this.name = name;
     this.index = index;
-    this.#prng = new Prng(seedFor(world.seed, `host ${name}`));
+    this.#prng = new Prng(deriveSeed(world.seed, `host ${name}`));
 
     this.#machineClock = new MachineClock(world.timeline, this.#prng.below(1_000_000));
     this.#machineClock.jump(this.#eitherWay(clockProfile.offsetMsMax));
@@ -140,7 +140,7 @@ export class SimulatedHost implements Host, NetworkNode {
     this.#recoveredUs = this.#world.timeline.nowUs;
 
     if (!this.powered) {
-      this.#system = new Lifetime();
+      this.#system = new EventOwner();
       this.stack.powerOn(this.#system);
       this.#machineClock.reboot(this.#prng.below(1_000_000));
     }
@@ -253,7 +253,7 @@ export class SimulatedHost implements Host, NetworkNode {
     return new SimulatedProcess({
       world: this.#world,
       host: this.name,
-      randomSeed: seedFor(this.#world.seed, `life ${this.#incarnations} of ${this.name}`),
+      randomSeed: deriveSeed(this.#world.seed, `life ${this.#incarnations} of ${this.name}`),
       machineClock: this.#machineClock,
       stack: this.stack,
       medium: this.#medium,

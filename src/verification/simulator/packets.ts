@@ -1,7 +1,7 @@
 import type { Prng } from '../../foundation/std/index.ts';
 import type { LinkTable } from './links.ts';
 import type { NetworkProfile } from './profile.ts';
-import type { Lifetime, Timeline } from './timeline.ts';
+import type { EventOwner, VirtualTimeline } from './timeline.ts';
 import type { TraceRecorder } from './trace.ts';
 
 /** A host as the sender or receiver of packets. */
@@ -21,15 +21,15 @@ const loopbackUs = 20;
  */
 export class PacketNetwork {
   profile: NetworkProfile;
-  readonly #timeline: Timeline;
-  readonly #world: Lifetime;
+  readonly #timeline: VirtualTimeline;
+  readonly #world: EventOwner;
   readonly #prng: Prng;
   readonly #links: LinkTable;
   readonly #recorder: TraceRecorder;
 
   constructor(options: {
-    readonly timeline: Timeline;
-    readonly world: Lifetime;
+    readonly timeline: VirtualTimeline;
+    readonly world: EventOwner;
     readonly prng: Prng;
     readonly links: LinkTable;
     readonly recorder: TraceRecorder;

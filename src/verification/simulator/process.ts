@@ -13,7 +13,7 @@ import { SimulatedDisk } from './disk/disk.ts';
 import type { DiskMedium } from './disk/medium.ts';
 import { SimulatedNetwork } from './stream/network.ts';
 import type { TcpStack } from './stream/stack.ts';
-import { Lifetime } from './timeline.ts';
+import { EventOwner } from './timeline.ts';
 import type { ProcessContext, SimulationState } from './world.ts';
 
 /** A message from another host, as it was sent: the receiver must not change it. */
@@ -22,7 +22,7 @@ export type ReceiveMessage = (message: unknown, from: string) => void;
 /** One incarnation of a process on a simulated machine. When it ends, all its resources become inert. */
 export class SimulatedProcess implements Host {
   readonly isSimulated = true;
-  readonly life = new Lifetime();
+  readonly life = new EventOwner();
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Network;
@@ -38,7 +38,7 @@ export class SimulatedProcess implements Host {
     readonly machineClock: MachineClock;
     readonly stack: TcpStack;
     readonly medium: DiskMedium;
-    readonly system: Lifetime;
+    readonly system: EventOwner;
   }) {
     const { world, host, stack, medium, system } = options;
     const { life, faults } = this;

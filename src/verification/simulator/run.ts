@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 import type { Scenario, Subject } from './scenario.ts';
 import { createSimulation, type Simulation } from './simulation.ts';
 import { swarm } from './swarm.ts';
-import { seedFor } from './trace.ts';
+import { deriveSeed } from './trace.ts';
 
 export interface RunFigures {
   readonly scenario: string;
@@ -57,7 +57,7 @@ export function runScenario(scenario: Scenario, seed: number, options: RunOption
   const chooseFaults = scenario.faults ?? ((prng: Prng) => swarm(prng));
   const simulation = createSimulation({
     seed,
-    profile: chooseFaults(new Prng(seedFor(seed, 'profile'))),
+    profile: chooseFaults(new Prng(deriveSeed(seed, 'profile'))),
     transcriptLines: options.transcriptLines ?? 60,
   });
 

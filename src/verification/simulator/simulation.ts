@@ -7,8 +7,8 @@ import { limits } from './limits.ts';
 import { LinkTable, type Partition } from './links.ts';
 import { PacketNetwork } from './packets.ts';
 import { calm, type FaultProfile } from './profile.ts';
-import { Lifetime, Timeline } from './timeline.ts';
-import { seedFor, Trace, type TraceRecorder } from './trace.ts';
+import { EventOwner, VirtualTimeline } from './timeline.ts';
+import { deriveSeed, ExecutionTrace, type TraceRecorder } from './trace.ts';
 import type { SimulationState } from './world.ts';
 
 export interface SimulationOptions {
@@ -30,9 +30,9 @@ export class Simulation {
   readonly seed: number;
   /** Randomness for the scenario's own choices, such as what clients do and when. */
   readonly prng: Prng;
-  readonly #timeline = new Timeline();
-  readonly #lifetime = new Lifetime();
-  readonly #trace: Trace;
+  readonly #timeline = new VirtualTimeline();
+  readonly #lifetime = new EventOwner();
+  readonly #trace: ExecutionTrace;
   readonly #links = new LinkTable();
   readonly #packets: PacketNetwork;
   readonly #hosts = new Map<string, SimulatedHost>();
@@ -46,9 +46,9 @@ export class Simulation {
   constructor(options: SimulationOptions) {
     const { seed, profile = calm } = options;
     this.seed = seed;
-    this.prng = new Prng(seedFor(seed, 'scenario'));
+    this.prng = new Prng(deriveSeed(seed, 'scenario'));
     this.#profile = profile;
-    this.#trace = new Trace(Math.min(options.transcriptLines ?? 0, limits.transcriptLinesMax));
+    this.#trace = new ExecutionTrace(Math.min(options.transcriptLines ?? 0, limits.transcriptLinesMax));
 
     const recorder: TraceRecorder = {
       record: (host, kind, details) => this.#trace.record(this.#timeline.nowUs, host, kind, details),
@@ -56,7 +56,7 @@ export class Simulation {
     this.#packets = new PacketNetwork({
       timeline: this.#timeline,
       world: this.#lifetime,
-      prng: new Prng(seedFor(seed, 'packets')),
+      prng: new Prng(deriveSeed(seed, 'packets')),
       links: this.#links,
       recorder,
       profile: profile.network,
@@ -70,17 +70,17 @@ export class Simulation {
       internet: {
         timeline: this.#timeline,
         packets: this.#packets,
-        prng: new Prng(seedFor(seed, 'streams')),
+        prng: new Prng(deriveSeed(seed, 'streams')),
         nextConnection: () => ++this.#connections,
         find,
       },
-      diskPrng: new Prng(seedFor(seed, 'disks')),
+      diskPrng: new Prng(deriveSeed(seed, 'disks')),
       diskProfile: () => this.#profile.disk,
       hosts: find,
       describe: options.describe ?? describeMessage,
     };
 
-    this.#injector = new FaultInjector(this, profile.schedule, new Prng(seedFor(seed, 'faults')));
+    this.#injector = new FaultInjector(this, profile.schedule, new Prng(deriveSeed(seed, 'faults')));
   }
 
   /** Virtual milliseconds since the start. The hosts' own clocks may differ from it. */

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../foundation/std/index.ts';
-import { Lifetime, Timeline } from './timeline.ts';
+import { EventOwner, VirtualTimeline } from './timeline.ts';
 
-function runAll(timeline: Timeline): void {
+function runAll(timeline: VirtualTimeline): void {
   while (timeline.step(Number.POSITIVE_INFINITY));
 }
 
 describe('Timeline', () => {
   it('runs events in order of time, then of creation', () => {
-    const timeline = new Timeline();
-    const life = new Lifetime();
+    const timeline = new VirtualTimeline();
+    const life = new EventOwner();
     const prng = new Prng(3);
     const made: { readonly timeUs: number; readonly index: number }[] = [];
     const ran: { readonly timeUs: number; readonly index: number }[] = [];
@@ -26,8 +26,8 @@ describe('Timeline', () => {
   });
 
   it('runs an event scheduled for now after those already due at this time', () => {
-    const timeline = new Timeline();
-    const life = new Lifetime();
+    const timeline = new VirtualTimeline();
+    const life = new EventOwner();
     const ran: string[] = [];
     timeline.at(life, 5, () => {
       ran.push('first');
@@ -40,8 +40,8 @@ describe('Timeline', () => {
   });
 
   it('advances time only to the limit when no event is due by then', () => {
-    const timeline = new Timeline();
-    const life = new Lifetime();
+    const timeline = new VirtualTimeline();
+    const life = new EventOwner();
     let ran = 0;
     timeline.at(life, 10, () => ran++);
     expect(timeline.step(9)).toBe(false);
@@ -52,8 +52,8 @@ describe('Timeline', () => {
   });
 
   it('neither runs a cancelled event nor advances time to it', () => {
-    const timeline = new Timeline();
-    const life = new Lifetime();
+    const timeline = new VirtualTimeline();
+    const life = new EventOwner();
     const event = timeline.at(life, 10, () => expect.unreachable());
     event.cancel();
     event.cancel();
@@ -62,8 +62,8 @@ describe('Timeline', () => {
   });
 
   it('runs only the live events among tens of thousands of cancelled ones', () => {
-    const timeline = new Timeline();
-    const life = new Lifetime();
+    const timeline = new VirtualTimeline();
+    const life = new EventOwner();
     let ran = 0;
     for (let index = 0; index < 50_000; index++) {
       const event = timeline.at(life, 1 + (index % 100), () => ran++);
@@ -74,8 +74,8 @@ describe('Timeline', () => {
   });
 
   it('drops the events of a lifetime that has ended', () => {
-    const timeline = new Timeline();
-    const [ends, goesOn] = [new Lifetime(), new Lifetime()];
+    const timeline = new VirtualTimeline();
+    const [ends, goesOn] = [new EventOwner(), new EventOwner()];
     const ran: string[] = [];
     timeline.at(ends, 1, () => {
       ran.push('last');
@@ -89,8 +89,8 @@ describe('Timeline', () => {
   });
 
   it('holds the events of a paused lifetime, and runs them in order on resume', () => {
-    const timeline = new Timeline();
-    const [sleeper, world] = [new Lifetime(), new Lifetime()];
+    const timeline = new VirtualTimeline();
+    const [sleeper, world] = [new EventOwner(), new EventOwner()];
     const ran: string[] = [];
     sleeper.pause();
     for (const name of ['a', 'b', 'c']) {
@@ -105,8 +105,8 @@ describe('Timeline', () => {
   });
 
   it('throws when a program spins without letting time pass', () => {
-    const timeline = new Timeline();
-    const life = new Lifetime();
+    const timeline = new VirtualTimeline();
+    const life = new EventOwner();
     const spin = (): void => {
       timeline.at(life, 0, spin);
     };

@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
  * The owner of events: a process, a machine or the world. Its events never run after it has ended, and wait
  * in order while it is paused.
  */
-export class Lifetime {
+export class EventOwner {
   #alive = true;
   #paused = false;
   #held: ScheduledEvent[] = [];
@@ -44,11 +44,11 @@ export class Lifetime {
 export class ScheduledEvent {
   timeUs: number;
   readonly sequence: number;
-  readonly life: Lifetime;
+  readonly life: EventOwner;
   readonly #onCancel: () => void;
   #run: (() => void) | undefined;
 
-  constructor(timeUs: number, sequence: number, life: Lifetime, run: () => void, onCancel: () => void) {
+  constructor(timeUs: number, sequence: number, life: EventOwner, run: () => void, onCancel: () => void) {
     this.timeUs = timeUs;
     this.sequence = sequence;
     this.life = life;
@@ -78,7 +78,7 @@ export class ScheduledEvent {
  * Virtual time: events run in order of time, and then of creation. Time is whole microseconds, so that it
  * adds up exactly; it stands still while an event runs.
  */
-export class Timeline {
+export class VirtualTimeline {
   #queue = new Heap<ScheduledEvent>(isBefore);
   /** Events created for the current instant. They follow the queued ones of that instant, and cost O(1). */
   #now: ScheduledEvent[] = [];
@@ -92,14 +92,14 @@ export class Timeline {
     return this.#nowUs;
   }
 
-  at(life: Lifetime, delayUs: number, run: () => void): ScheduledEvent {
+  at(life: EventOwner, delayUs: number, run: () => void): ScheduledEvent {
     const event = new ScheduledEvent(this.#nowUs + delayUs, this.#sequence++, life, run, this.#onCancel);
     if (delayUs <= 0) this.#now.push(event);
     else this.#queue.push(event);
     return event;
   }
 
-  resume(life: Lifetime): void {
+  resume(life: EventOwner): void {
     for (const event of life.resume()) {
       event.timeUs = this.#nowUs;
       this.#now.push(event);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seedFor, Trace, TraceHash } from './trace.ts';
+import { deriveSeed, ExecutionTrace, TraceHash } from './trace.ts';
 
 describe('TraceHash', () => {
   it('is FNV-1a over words, with 64 bits', () => {
@@ -33,16 +33,16 @@ describe('seedFor', () => {
   it('derives a distinct, stable seed for each purpose', () => {
     const seeds = new Set<number>();
     for (let seed = 0; seed < 100; seed++) {
-      for (const purpose of ['packets', 'disks', 'host a', 'host b']) seeds.add(seedFor(seed, purpose));
+      for (const purpose of ['packets', 'disks', 'host a', 'host b']) seeds.add(deriveSeed(seed, purpose));
     }
     expect(seeds.size).toBe(400);
-    expect(seedFor(1, 'packets')).toBe(seedFor(1, 'packets'));
+    expect(deriveSeed(1, 'packets')).toBe(deriveSeed(1, 'packets'));
   });
 });
 
 describe('Trace', () => {
   it('keeps the last lines and hashes all of them', () => {
-    const trace = new Trace(3);
+    const trace = new ExecutionTrace(3);
     for (let index = 1; index <= 5; index++) trace.record(index * 1000, 'a', 'kind', `details ${index}`);
     expect(trace.transcript()).toEqual([
       '       3.000 ms  a        kind       details 3',
@@ -50,7 +50,7 @@ describe('Trace', () => {
       '       5.000 ms  a        kind       details 5',
     ]);
     expect(trace.count).toBe(5);
-    const other = new Trace(0);
+    const other = new ExecutionTrace(0);
     for (let index = 1; index <= 5; index++) other.record(index * 1000, 'a', 'kind', `details ${index}`);
     expect(other.hex()).toBe(trace.hex());
     expect(other.transcript()).toEqual([]);
@@ -68,7 +68,7 @@ describe('Trace', () => {
     ];
     for (const first of events) {
       for (const second of events) {
-        const trace = new Trace(0);
+        const trace = new ExecutionTrace(0);
         trace.record(...first);
         trace.record(...second);
         hashes.add(trace.hex());
@@ -78,7 +78,7 @@ describe('Trace', () => {
   });
 
   it('truncates long details in the transcript', () => {
-    const trace = new Trace(1);
+    const trace = new ExecutionTrace(1);
     trace.record(0, 'a', 'kind', 'x'.repeat(1000));
     expect(trace.transcript()[0]?.length).toBeLessThan(220);
   });

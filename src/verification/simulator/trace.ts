@@ -49,7 +49,7 @@ export class TraceHash {
 /**
  * A seed for one of a simulation's random streams, so that drawing from one leaves the others as they were.
  */
-export function seedFor(seed: number, purpose: string): number {
+export function deriveSeed(seed: number, purpose: string): number {
   const hash = new TraceHash();
   hash.word(seed);
   hash.text(purpose);
@@ -66,7 +66,7 @@ export interface TraceRecorder {
  * Everything that happened, as one hash, and the last lines of it as text. Two runs with the same seed have
  * the same hash; when they do not, something in the program under test is not deterministic.
  */
-export class Trace {
+export class ExecutionTrace {
   readonly #hash = new TraceHash();
   readonly #timesUs: number[] = [];
   readonly #lines: string[][] = [];

@@ -4,7 +4,7 @@ import type { PacketEndpoint } from './packets.ts';
 import type { DiskProfile } from './profile.ts';
 import type { NetworkFabric } from './stream/stack.ts';
 import type { PostEvent } from './stream/wire.ts';
-import type { Lifetime, Timeline } from './timeline.ts';
+import type { EventOwner, VirtualTimeline } from './timeline.ts';
 import type { TraceRecorder } from './trace.ts';
 
 /** A host as the destination of messages. */
@@ -15,7 +15,7 @@ interface Receiver extends PacketEndpoint {
 /** State shared by all hosts of a simulation. */
 export interface SimulationState {
   readonly seed: number;
-  readonly timeline: Timeline;
+  readonly timeline: VirtualTimeline;
   readonly recorder: TraceRecorder;
   readonly internet: NetworkFabric;
   readonly diskPrng: Prng;
@@ -28,7 +28,7 @@ export interface SimulationState {
 export interface ProcessContext {
   readonly world: SimulationState;
   readonly host: string;
-  readonly life: Lifetime;
+  readonly life: EventOwner;
   readonly post: PostEvent;
   readonly faults: Faults;
 }

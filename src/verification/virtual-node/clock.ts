@@ -1,8 +1,8 @@
-import type { AnyFunction, Patches } from './patch.ts';
+import type { AnyFunction, PatchSet } from './patch.ts';
 import { currentProcess } from './process.ts';
 
 /** Makes every clock show virtual time. */
-export function patchClocks(patches: Patches): void {
+export function patchClocks(patches: PatchSet): void {
   const RealDate = Date;
   patches.replace(RealDate, 'now', (process) => () => process.wallMs());
   const VirtualDate: DateConstructor = new Proxy(RealDate, {
@@ -38,7 +38,7 @@ export function patchClocks(patches: Patches): void {
 }
 
 /** `Intl` and `Temporal` read the clock without `Date`. */
-function patchCalendars(patches: Patches): void {
+function patchCalendars(patches: PatchSet): void {
   const { prototype } = Intl.DateTimeFormat;
   const boundFormat = Object.getOwnPropertyDescriptor(prototype, 'format')?.get as AnyFunction;
   patches.define(prototype, 'format', {

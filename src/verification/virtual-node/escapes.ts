@@ -13,7 +13,7 @@ const program = ['started a process', 'replace it with a service or a stand-in i
  * For each type of async resource that would leave the simulation: a description of what happened, and what
  * to do instead.
  */
-export const escapes: Readonly<Record<string, readonly [string, string]>> = {
+export const escapeAdviceByResource: Readonly<Record<string, readonly [string, string]>> = {
   TCPWRAP: socket,
   TCPSERVERWRAP: socket,
   UDPWRAP: socket,
@@ -28,7 +28,7 @@ export const escapes: Readonly<Record<string, readonly [string, string]>> = {
 };
 
 /** Code did something that cannot be simulated. This does not indicate a bug in the services. */
-export class LeftSimulation extends HoldfastError {
+export class SimulationEscapeError extends HoldfastError {
   static readonly callerPlace = callerPlace;
 
   constructor(what: string, instead: string, place = callerPlace()) {
@@ -38,8 +38,8 @@ export class LeftSimulation extends HoldfastError {
 }
 
 /** Ends the run even if the calling code catches the error. */
-export function leave(process: VirtualProcess, what: string, instead: string): never {
-  const error = new LeftSimulation(what, instead);
+export function throwSimulationEscape(process: VirtualProcess, what: string, instead: string): never {
+  const error = new SimulationEscapeError(what, instead);
   if (process.isAlive) process.universe.scheduler.fail(error);
   throw error;
 }

@@ -3,9 +3,9 @@ import http from 'node:http';
 import { createRequire } from 'node:module';
 import { Agent, type Dispatcher, getGlobalDispatcher, setGlobalDispatcher } from 'undici';
 import { must } from '../../foundation/std/index.ts';
-import type { Patches } from './patch.ts';
+import type { PatchSet } from './patch.ts';
 import { currentProcess, type VirtualProcess } from './process.ts';
-import { requireKnown } from './sockets.ts';
+import { requireKnownAddress } from './sockets.ts';
 
 interface Own {
   readonly id: number;
@@ -39,7 +39,7 @@ export function withOwnDispatcher(
  * Gives each simulated process its own HTTP connection pools and timers, which clients would otherwise share
  * globally.
  */
-export function patchHttpClients(patches: Patches): void {
+export function patchHttpClients(patches: PatchSet): void {
   patches.replace(
     http.Agent.prototype,
     'getName',
@@ -64,7 +64,7 @@ export function patchHttpClients(patches: Patches): void {
   patches.replace(globalThis, 'fetch', (process, fetch) => async (input, init) => {
     const url = URL.parse(input instanceof Request ? input.url : String(input));
     if (url?.protocol.startsWith('http') && init?.dispatcher === undefined)
-      requireKnown(process, addressOf(url));
+      requireKnownAddress(process, addressOf(url));
     return fetch(input, init);
   });
 

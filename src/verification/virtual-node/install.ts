@@ -2,14 +2,14 @@ import { createHook, type HookCallbacks } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { syncBuiltinESMExports } from 'node:module';
 import { patchClocks } from './clock.ts';
-import { escapes, LeftSimulation } from './escapes.ts';
-import { patchListings } from './files/listings.ts';
+import { escapeAdviceByResource, SimulationEscapeError } from './escapes.ts';
+import { patchDirectoryListings } from './files/listings.ts';
 import { patchProgramFiles } from './files/program-files.ts';
 import { patchHttpClients } from './http-clients.ts';
-import { patchKeys } from './keys.ts';
+import { patchCryptoKeys } from './keys.ts';
 import { limits } from './limits.ts';
-import { Patches } from './patch.ts';
-import { currentProcess, currentThread, runIn } from './process.ts';
+import { PatchSet } from './patch.ts';
+import { currentProcess, currentThread, runInThread } from './process.ts';
 import { patchMachine, patchProcess } from './process-object.ts';
 import { patchRandom } from './random.ts';
 import { patchSockets } from './sockets.ts';
@@ -17,21 +17,29 @@ import { adoptCryptoJob, adoptZlib, patchFiles, patchWebAssembly } from './threa
 import { patchWorkers } from './threads.ts';
 import { adoptImmediate, adoptTimeout, patchTimers } from './timers.ts';
 
-const patches = new Patches();
+const patches = new PatchSet();
 let users = 0;
 
 /**
  * Virtualizes Node for simulated processes until the result is disposed of. Other code is not affected.
  * `extend` adds patches of the caller's own.
  */
-export function virtualizeNode(extend?: (patches: Patches) => void): Disposable {
+export function virtualizeNode(extend?: (patches: PatchSet) => void): Disposable {
   if (users++ === 0) {
-    const all = [patchClocks, patchTimers, patchRandom, patchKeys, patchFiles, patchProcess, patchSockets];
+    const all = [
+      patchClocks,
+      patchTimers,
+      patchRandom,
+      patchCryptoKeys,
+      patchFiles,
+      patchProcess,
+      patchSockets,
+    ];
     for (const patch of [
       ...all,
       patchMachine,
       patchProgramFiles,
-      patchListings,
+      patchDirectoryListings,
       patchHttpClients,
       patchWorkers,
       patchWebAssembly,
@@ -54,7 +62,7 @@ export function virtualizeNode(extend?: (patches: Patches) => void): Disposable 
 let importCount = 0;
 
 /** Takes over, or refuses, each asynchronous resource that simulated code creates. */
-function watchResources(patches: Patches): void {
+function watchResources(patches: PatchSet): void {
   const init = (_id: number, type: string, _trigger: number, resource: object): void => {
     const thread = currentThread();
     if (thread === undefined) return;
@@ -75,11 +83,11 @@ function watchResources(patches: Patches): void {
     else if (type === 'HTTP2SESSION') process.usesHttp2 = true;
     else if (type.endsWith('REQUEST') && 'run' in resource) adoptCryptoJob(resource, process);
     else if (
-      escapes[type] !== undefined &&
+      escapeAdviceByResource[type] !== undefined &&
       process.isAlive &&
       !(importCount > 0 && type.startsWith('FS'))
     ) {
-      scheduler.fail(new LeftSimulation(...escapes[type]));
+      scheduler.fail(new SimulationEscapeError(...escapeAdviceByResource[type]));
     }
   };
   const hook = createHook({ init, trackPromises: false } as HookCallbacks).enable();
@@ -87,7 +95,7 @@ function watchResources(patches: Patches): void {
 }
 
 /** Loading a module takes no virtual time. */
-function watchImports(patches: Patches): void {
+function watchImports(patches: PatchSet): void {
   const pending = new WeakMap<object, () => void>();
   const onStart = (message: unknown): void => {
     const scheduler = currentProcess()?.universe.scheduler;
@@ -96,7 +104,7 @@ function watchImports(patches: Patches): void {
     const { promise, resolve } = Promise.withResolvers<void>();
     // The wait for an import has a real-time limit, because a module that awaits a virtual timer at its top
     // level would never finish loading.
-    const timer = runIn(undefined, () => setTimeout(resolve, limits.importRealMsMax));
+    const timer = runInThread(undefined, () => setTimeout(resolve, limits.importRealMsMax));
     pending.set(message as object, resolve);
     scheduler.hold(
       promise.then(() => {

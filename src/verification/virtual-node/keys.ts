@@ -1,6 +1,6 @@
 import crypto, { KeyObject } from 'node:crypto';
-import { leave } from './escapes.ts';
-import type { AnyFunction, Patches } from './patch.ts';
+import { throwSimulationEscape } from './escapes.ts';
+import type { AnyFunction, PatchSet } from './patch.ts';
 import type { VirtualProcess } from './process.ts';
 import { seededBytes } from './random.ts';
 
@@ -12,7 +12,7 @@ interface Pair<Key> {
   readonly privateKey: Key;
 }
 
-export function patchKeys(patches: Patches): void {
+export function patchCryptoKeys(patches: PatchSet): void {
   const { generateKeySync, generateKeyPairSync } = crypto;
   const secret = (process: VirtualProcess, type: 'aes', options: { length: number }): KeyObject =>
     seededLike(process, generateKeySync(type, options));
@@ -54,7 +54,7 @@ export function patchKeys(patches: Patches): void {
   patchAgreements(patches);
 }
 
-function patchWebCrypto(patches: Patches): void {
+function patchWebCrypto(patches: PatchSet): void {
   patches.replace(
     Object.getPrototypeOf(crypto.subtle),
     'generateKey',
@@ -72,12 +72,12 @@ function patchWebCrypto(patches: Patches): void {
   );
 }
 
-function patchAgreements(patches: Patches): void {
+function patchAgreements(patches: PatchSet): void {
   for (const name of ['generatePrime', 'generatePrimeSync', 'createDiffieHellman', 'getDiffieHellman']) {
     patches.replace(
       crypto,
       name,
-      (process) => () => leave(process, `called crypto.${name}`, 'use a fixed key'),
+      (process) => () => throwSimulationEscape(process, `called crypto.${name}`, 'use a fixed key'),
     );
   }
   patches.replace(
@@ -102,7 +102,7 @@ function seededLike(process: VirtualProcess, key: KeyObject): KeyObject {
     return crypto.createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
   }
   if (type === 'rsa') return rsaKey(process, details.modulusLength ?? 0, details.publicExponent ?? 0n);
-  if (type !== 'ec') return leave(process, `generated a ${type} key`, 'use a fixed key');
+  if (type !== 'ec') return throwSimulationEscape(process, `generated a ${type} key`, 'use a fixed key');
   const jwk = key.export({ format: 'jwk' });
   const size = Buffer.from(jwk.d ?? '', 'base64url').length;
   const curve = crypto.createECDH(details.namedCurve ?? '');

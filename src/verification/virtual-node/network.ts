@@ -1,28 +1,28 @@
 import { http2Frames, startsHttp2 } from './http2.ts';
 import { limits } from './limits.ts';
 import type { VirtualProcess } from './process.ts';
-import type { Scheduler } from './scheduler.ts';
+import type { VirtualTimeScheduler } from './scheduler.ts';
 
 /** The delivery outcome of the bytes that one side of a connection has written in one event. */
-export type Fate =
+export type DeliveryDecision =
   /** The bytes arrive at this time, but never before earlier bytes. */
   | { readonly arrivalMs: number }
   /** The connection breaks: the bytes are lost, and both sides see a reset at this time. */
   | { readonly resetMs: number };
 
 /** Decides the latency and faults of a transmission. `bytes` is undefined for a handshake or a close. */
-export type Carry = (from: Endpoint, bytes: Buffer | undefined) => Fate;
+export type DecideDelivery = (from: VirtualEndpoint, bytes: Buffer | undefined) => DeliveryDecision;
 
-export interface Receiver {
+export interface EndpointReceiver {
   /** Returns false to stop reading until `resume` is called. */
   data(bytes: Buffer): boolean;
   end(): void;
   reset(): void;
 }
 
-export interface Listener {
+export interface VirtualListener {
   readonly process: VirtualProcess;
-  accept(endpoint: Endpoint): void;
+  accept(endpoint: VirtualEndpoint): void;
 }
 
 export interface Address {
@@ -39,21 +39,21 @@ const keyOf = ({ host, port }: Address): string => `${isLoopback(host) ? '' : ho
  * host names.
  */
 export class VirtualNetwork {
-  readonly scheduler: Scheduler;
-  readonly carry: Carry;
+  readonly scheduler: VirtualTimeScheduler;
+  readonly carry: DecideDelivery;
   /**
    * The listeners by address. An address that maps to undefined refuses connections, and a missing one is
    * outside the simulation.
    */
-  readonly #listeners = new Map<string, Listener | undefined>();
+  readonly #listeners = new Map<string, VirtualListener | undefined>();
   readonly #aliases = new Map<string, () => Address | undefined>();
   /** May supply a listener for an address that is not known. */
-  intercept: (process: VirtualProcess, address: Address) => Listener | undefined = () => undefined;
+  intercept: (process: VirtualProcess, address: Address) => VirtualListener | undefined = () => undefined;
   /** If this is set, a program's connection to the outside is refused and reported, and the run goes on. */
   onRefusal: ((host: string, text: string) => void) | undefined;
   #freePort: number = limits.firstFreePort;
 
-  constructor(scheduler: Scheduler, carry: Carry) {
+  constructor(scheduler: VirtualTimeScheduler, carry: DecideDelivery) {
     this.scheduler = scheduler;
     this.carry = carry;
   }
@@ -88,7 +88,7 @@ export class VirtualNetwork {
   }
 
   /** Returns the function that stops listening, or undefined if the address is in use. */
-  listen(address: Address, listener: Listener): (() => void) | undefined {
+  listen(address: Address, listener: VirtualListener): (() => void) | undefined {
     const key = keyOf(address);
     if (this.#listeners.get(key) !== undefined) return undefined;
     const close = (): void => {
@@ -104,8 +104,8 @@ export class VirtualNetwork {
   connect(
     process: VirtualProcess,
     address: Address,
-    interceptor: Listener | undefined,
-    done: (endpoint: Endpoint | undefined) => void,
+    interceptor: VirtualListener | undefined,
+    done: (endpoint: VirtualEndpoint | undefined) => void,
   ): void {
     const key = keyOf(this.#aliases.get(keyOf(address))?.() ?? address);
     const listener = interceptor ?? this.#listeners.get(key);
@@ -113,8 +113,8 @@ export class VirtualNetwork {
       process.after(1, () => done(undefined));
       return;
     }
-    const client = new Endpoint(this, process, this.freePort(), true);
-    const server = new Endpoint(this, listener.process, address.port, false);
+    const client = new VirtualEndpoint(this, process, this.freePort(), true);
+    const server = new VirtualEndpoint(this, listener.process, address.port, false);
     client.site = process.findSite();
     client.peer = server;
     server.peer = client;
@@ -127,15 +127,15 @@ export class VirtualNetwork {
 }
 
 /** One side of a connection. */
-export class Endpoint {
+export class VirtualEndpoint {
   readonly process: VirtualProcess;
   readonly port: number;
   readonly isClient: boolean;
-  peer: Endpoint = this;
+  peer: VirtualEndpoint = this;
   /** The application's line that caused the last write, if it is known. */
   site: string | undefined;
   readonly #network: VirtualNetwork;
-  #receiver: Receiver | undefined;
+  #receiver: EndpointReceiver | undefined;
   #isReading = false;
   #isClosed = false;
   #hasEnded = false;
@@ -164,7 +164,7 @@ export class Endpoint {
     process.onCrash.add(this.#onCrash);
   }
 
-  attach(receiver: Receiver): void {
+  attach(receiver: EndpointReceiver): void {
     this.#receiver = receiver;
   }
 

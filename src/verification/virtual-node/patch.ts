@@ -4,7 +4,7 @@ import { currentProcess, type VirtualProcess } from './process.ts';
 export type AnyFunction = (this: any, ...args: any[]) => any;
 
 /** Changes to Node's objects, which can be undone. */
-export class Patches {
+export class PatchSet {
   readonly #undos: (() => void)[] = [];
 
   /**

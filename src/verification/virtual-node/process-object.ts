@@ -7,9 +7,9 @@ import { resolve } from 'node:path';
 import perfHooks from 'node:perf_hooks';
 import { parseEnv } from 'node:util';
 import { addressQueries } from './dns.ts';
-import { escapes, leave } from './escapes.ts';
-import type { AnyFunction, Patches } from './patch.ts';
-import { currentThread, runIn, type Thread } from './process.ts';
+import { escapeAdviceByResource, throwSimulationEscape } from './escapes.ts';
+import type { AnyFunction, PatchSet } from './patch.ts';
+import { currentThread, runInThread, type VirtualThread } from './process.ts';
 
 const ipv4 = { family: 'IPv4', netmask: '255.0.0.0', mac: '00:00:00:00:00:00' } as const;
 
@@ -29,8 +29,8 @@ const networkInterfaces = {
 class Exited extends Error {}
 
 /** Gives each simulated process its own environment, exit, parent channel and uncaught errors. */
-export function patchProcess(patches: Patches): void {
-  const own = (name: string, read: (thread: Thread) => unknown): void => {
+export function patchProcess(patches: PatchSet): void {
+  const own = (name: string, read: (thread: VirtualThread) => unknown): void => {
     let real: unknown = Reflect.get(process, name);
     const get = (): unknown => {
       const thread = currentThread();
@@ -57,7 +57,7 @@ export function patchProcess(patches: Patches): void {
   });
   patches.replace(os, 'hostname', (simulated) => () => simulated.name);
   patches.replace(process, 'exit', () => (code) => {
-    const thread = currentThread() as Thread;
+    const thread = currentThread() as VirtualThread;
     const { events } = thread;
     thread.events = undefined;
     events?.emit('exit', Number(code ?? 0));
@@ -84,7 +84,7 @@ export function patchProcess(patches: Patches): void {
   // sockets.
   const outside = (_: unknown, original: AnyFunction): AnyFunction =>
     function (...args) {
-      return runIn(undefined, () => original.apply(this, args));
+      return runInThread(undefined, () => original.apply(this, args));
     };
   for (const name of ['log', 'info', 'debug', 'warn', 'error', 'dir', 'table'])
     patches.replace(console, name, outside);
@@ -95,7 +95,7 @@ export function patchProcess(patches: Patches): void {
 }
 
 /** Computation takes no virtual time, so the event loop is always idle, and no server sheds load. */
-function patchEventLoopReadings(patches: Patches): void {
+function patchEventLoopReadings(patches: PatchSet): void {
   // These observers are disabled, because they would measure the real process and keep the simulated one in
   // memory.
   patches.replace(perfHooks.PerformanceObserver.prototype, 'observe', () => () => {});
@@ -114,7 +114,7 @@ function patchEventLoopReadings(patches: Patches): void {
 }
 
 /** Gives a program its own working folder and warnings, and readings that are the same in every run. */
-export function patchMachine(patches: Patches): void {
+export function patchMachine(patches: PatchSet): void {
   patches.replace(
     process,
     'cwd',
@@ -150,21 +150,21 @@ export function patchMachine(patches: Patches): void {
 }
 
 /** Blocks calls that would leave the simulation. An async hook detects them too, but cannot prevent them. */
-function refuseAccess(patches: Patches): void {
+function refuseAccess(patches: PatchSet): void {
   const queries = Object.getOwnPropertyNames(dns.Resolver.prototype).filter(
     (name) => name.startsWith('re') && !addressQueries.includes(name),
   );
   const refused = [
-    [childProcess.ChildProcess.prototype, ['spawn'], escapes.PROCESSWRAP],
-    [childProcess, ['spawnSync', 'execSync', 'execFileSync'], escapes.PROCESSWRAP],
-    [dgram.Socket.prototype, ['bind', 'connect', 'send'], escapes.UDPWRAP],
+    [childProcess.ChildProcess.prototype, ['spawn'], escapeAdviceByResource.PROCESSWRAP],
+    [childProcess, ['spawnSync', 'execSync', 'execFileSync'], escapeAdviceByResource.PROCESSWRAP],
+    [dgram.Socket.prototype, ['bind', 'connect', 'send'], escapeAdviceByResource.UDPWRAP],
     ...[dns, dns.promises].flatMap((each) => [
-      [each, ['lookupService', ...queries], escapes.QUERYWRAP] as const,
-      [each.Resolver.prototype, queries, escapes.QUERYWRAP] as const,
+      [each, ['lookupService', ...queries], escapeAdviceByResource.QUERYWRAP] as const,
+      [each.Resolver.prototype, queries, escapeAdviceByResource.QUERYWRAP] as const,
     ]),
   ] as const;
   for (const [target, names, [what, instead] = ['', '']] of refused) {
     for (const name of names)
-      patches.replace(target, name, (simulated) => () => leave(simulated, what, instead));
+      patches.replace(target, name, (simulated) => () => throwSimulationEscape(simulated, what, instead));
   }
 }

@@ -3,12 +3,12 @@ import type { EventEmitter } from 'node:events';
 import { crc32 } from 'node:zlib';
 import { Prng } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
-import type { Universe } from './universe.ts';
+import type { VirtualCluster } from './universe.ts';
 
 export type Environment = Record<string, string | undefined>;
 
 /** The private files and ports of a program that does not use Holdfast, as a container would give it. */
-export interface Machine {
+export interface IsolatedMachine {
   readonly mainFile: string;
   workingFolder: string;
   /** Whatever the program writes goes here. */
@@ -18,7 +18,7 @@ export interface Machine {
 }
 
 export interface ProcessOptions {
-  readonly machine?: Machine | undefined;
+  readonly machine?: IsolatedMachine | undefined;
   /** What `process.cwd()` returns without a machine; the real folder by default. */
   readonly workingFolder?: string | undefined;
   readonly name: string;
@@ -34,7 +34,7 @@ export interface ProcessOptions {
 }
 
 /** The main thread of a process, or one of its workers. */
-export interface Thread {
+export interface VirtualThread {
   readonly process: VirtualProcess;
   readonly env: Environment;
   isAlive: boolean;
@@ -43,14 +43,15 @@ export interface Thread {
   exit(code: number): void;
 }
 
-const threads = new AsyncLocalStorage<Thread | undefined>();
+const threads = new AsyncLocalStorage<VirtualThread | undefined>();
 
 /** Returns the simulated thread that the calling code belongs to, if any. */
-export const currentThread = (): Thread | undefined => threads.getStore();
+export const currentThread = (): VirtualThread | undefined => threads.getStore();
 export const currentProcess = (): VirtualProcess | undefined => threads.getStore()?.process;
 
 /** Runs `work`, and everything that it starts, in `thread`; or outside the simulation. */
-export const runIn = <T>(thread: Thread | undefined, work: () => T): T => threads.run(thread, work);
+export const runInThread = <T>(thread: VirtualThread | undefined, work: () => T): T =>
+  threads.run(thread, work);
 
 /** A cheaper equivalent of `AsyncLocalStorage.snapshot`. */
 export function captureContext(): <A extends unknown[], R>(work: (...args: A) => R, ...args: A) => R {
@@ -59,9 +60,9 @@ export function captureContext(): <A extends unknown[], R>(work: (...args: A) =>
 }
 
 /** One incarnation of a simulated process. After a crash its code gets no further event, so it stops. */
-export class VirtualProcess implements Thread {
+export class VirtualProcess implements VirtualThread {
   readonly process = this;
-  readonly universe: Universe;
+  readonly universe: VirtualCluster;
   readonly options: ProcessOptions;
   readonly name: string;
   readonly env: Environment;
@@ -88,7 +89,7 @@ export class VirtualProcess implements Thread {
   readonly timeOriginMs: number;
   readonly #streams = new Map<string, Prng>();
 
-  constructor(universe: Universe, options: ProcessOptions, incarnation: number) {
+  constructor(universe: VirtualCluster, options: ProcessOptions, incarnation: number) {
     this.#incarnation = incarnation;
     this.universe = universe;
     this.options = options;
@@ -121,7 +122,7 @@ export class VirtualProcess implements Thread {
   }
 
   /** Runs `work` now. What it throws is an uncaught exception, which fails the run. */
-  run(work: () => unknown, thread: Thread = this): void {
+  run(work: () => unknown, thread: VirtualThread = this): void {
     if (!this.isAlive || !thread.isAlive) return;
     try {
       threads.run(thread, work);
@@ -134,13 +135,13 @@ export class VirtualProcess implements Thread {
   }
 
   /** Runs `work` now, or when a pause is over. */
-  wake(work: () => unknown, thread: Thread = this): void {
+  wake(work: () => unknown, thread: VirtualThread = this): void {
     const { scheduler } = this.universe;
     if (scheduler.nowMs >= this.pausedUntilMs) this.run(work, thread);
     else scheduler.at(this.pausedUntilMs, () => this.wake(work, thread));
   }
 
-  after(delayMs: number, work: () => unknown, thread: Thread = this): void {
+  after(delayMs: number, work: () => unknown, thread: VirtualThread = this): void {
     this.universe.scheduler.after(delayMs, () => this.wake(work, thread));
   }
 
@@ -152,7 +153,7 @@ export class VirtualProcess implements Thread {
   /** Delivers the result of real work at a virtual time that does not depend on how long the work takes. */
   deliver<T>(work: Promise<T>): Promise<T> {
     const thread = currentThread();
-    const settled = runIn(undefined, () => work.then(noop, noop));
+    const settled = runInThread(undefined, () => work.then(noop, noop));
     const delayMs = limits.taskMsMax * this.random('tasks').fraction();
     return new Promise((resolve) => {
       this.universe.scheduler.after(delayMs, () =>
@@ -173,7 +174,7 @@ export class VirtualProcess implements Thread {
   }
 
   /** `promise` is given for an unhandled rejection. */
-  uncaught(error: unknown, thread: Thread, promise?: unknown): void {
+  uncaught(error: unknown, thread: VirtualThread, promise?: unknown): void {
     if (!this.isAlive || !thread.isAlive) return;
     const origin = promise === undefined ? 'uncaughtException' : 'unhandledRejection';
     const emit = (event: string, detail: unknown): boolean =>

@@ -1,5 +1,5 @@
 import crypto from 'node:crypto';
-import type { AnyFunction, Patches } from './patch.ts';
+import type { AnyFunction, PatchSet } from './patch.ts';
 import type { VirtualProcess } from './process.ts';
 
 export function seededBytes(process: VirtualProcess, count: number): Buffer {
@@ -7,7 +7,7 @@ export function seededBytes(process: VirtualProcess, count: number): Buffer {
 }
 
 /** Makes random numbers, bytes and UUIDs come from the seed. Each original still checks the arguments. */
-export function patchRandom(patches: Patches): void {
+export function patchRandom(patches: PatchSet): void {
   const { randomBytes, randomFillSync, randomInt } = crypto;
   const bytes = (process: VirtualProcess, count: number): Buffer =>
     seededBytes(process, randomBytes(count).length);

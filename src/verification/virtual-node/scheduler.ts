@@ -15,7 +15,7 @@ const resolved = Promise.resolve();
  * Runs events in the order of virtual time. The next event starts only when everything that the last one
  * caused has run: promise continuations, ticks, immediates and real work. That makes a run repeatable.
  */
-export class Scheduler {
+export class VirtualTimeScheduler {
   nowMs = 0;
   /** Set when simulated code has queued a tick, which may not have run yet. */
   hasTicks = false;

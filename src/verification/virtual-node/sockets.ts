@@ -1,10 +1,10 @@
 import net from 'node:net';
 import tls from 'node:tls';
 import { virtualizeDns } from './dns.ts';
-import { LeftSimulation, leave } from './escapes.ts';
-import type { Address, Endpoint } from './network.ts';
-import type { AnyFunction, Patches } from './patch.ts';
-import { captureContext, currentThread, runIn, type VirtualProcess } from './process.ts';
+import { SimulationEscapeError, throwSimulationEscape } from './escapes.ts';
+import type { Address, VirtualEndpoint } from './network.ts';
+import type { AnyFunction, PatchSet } from './patch.ts';
+import { captureContext, currentThread, runInThread, type VirtualProcess } from './process.ts';
 
 // Sockets and servers stay Node's own objects. Only their libuv handle is replaced.
 
@@ -31,7 +31,7 @@ interface NodeServer extends net.Server {
 
 const loopback = '127.0.0.1';
 
-export function patchSockets(patches: Patches): void {
+export function patchSockets(patches: PatchSet): void {
   patches.replace(
     net.Socket.prototype,
     'connect',
@@ -49,7 +49,11 @@ export function patchSockets(patches: Patches): void {
     (process, write) =>
       function (...args) {
         if (Object.hasOwn(this, '_writeGeneric')) return write.apply(this, args);
-        return leave(process, 'wrote to a real connection', 'connect when the service starts');
+        return throwSimulationEscape(
+          process,
+          'wrote to a real connection',
+          'connect when the service starts',
+        );
       },
   );
   // Nothing is encrypted, because the other side is a mock that speaks plain HTTP/1.1.
@@ -57,7 +61,11 @@ export function patchSockets(patches: Patches): void {
     const [given, onConnect] = normalize(args);
     const options = { ...given, ...args.findLast((arg) => typeof arg === 'object') };
     if (options.ALPNProtocols?.includes?.('h2') && !options.ALPNProtocols.includes('http/1.1'))
-      leave(process, 'used HTTP/2 over TLS', 'use HTTP/1.1, which the stand-ins in `externals` speak');
+      throwSimulationEscape(
+        process,
+        'used HTTP/2 over TLS',
+        'use HTTP/1.1, which the stand-ins in `externals` speak',
+      );
     const socket = options.socket ?? connect(process, new net.Socket() as never, options);
     const secure = {
       encrypted: true,
@@ -76,7 +84,8 @@ export function patchSockets(patches: Patches): void {
       function (...args) {
         const [options, onListening] = normalize(args);
         if (onListening !== undefined) this.once('listening', onListening);
-        if (options.path !== undefined) leave(process, 'listened on a Unix socket', 'listen on a port');
+        if (options.path !== undefined)
+          throwSimulationEscape(process, 'listened on a Unix socket', 'listen on a port');
         return listen(process, this, { host: options.host ?? loopback, port: Number(options.port ?? 0) });
       },
   );
@@ -95,17 +104,17 @@ function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
 }
 
 /** Ends the run unless the address belongs to a simulated process or a mock. */
-export function requireKnown(process: VirtualProcess, address: Address): void {
+export function requireKnownAddress(process: VirtualProcess, address: Address): void {
   const { network } = process.universe;
   if (network.knows(network.seenFrom(process, address))) return;
 
   const what = `connected to ${address.host}:${address.port}`;
   const instead = 'give that origin a stand-in in `externals`';
   if (network.onRefusal === undefined || process.options.machine === undefined)
-    leave(process, what, instead);
+    throwSimulationEscape(process, what, instead);
   network.onRefusal(
     address.host,
-    `${new LeftSimulation(what, instead).message} The connection was refused.`,
+    `${new SimulationEscapeError(what, instead).message} The connection was refused.`,
   );
 }
 
@@ -115,8 +124,12 @@ function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path
   const interceptor = network.knows(address) ? undefined : network.intercept(process, address);
   if (interceptor === undefined) {
     if (path)
-      leave(process, `connected to the Unix socket ${path}`, 'use TCP, with a stand-in in `externals`');
-    requireKnown(process, address);
+      throwSimulationEscape(
+        process,
+        `connected to the Unix socket ${path}`,
+        'use TCP, with a stand-in in `externals`',
+      );
+    requireKnownAddress(process, address);
   }
 
   const inContext = captureContext();
@@ -147,7 +160,7 @@ function listen(process: VirtualProcess, server: NodeServer, wanted: Address): N
     port: wanted.port || network.freePort(),
   };
   const inContext = captureContext();
-  const accept = (endpoint: Endpoint): void => {
+  const accept = (endpoint: VirtualEndpoint): void => {
     if (server._connections >= (server.maxConnections ?? Number.POSITIVE_INFINITY)) {
       endpoint.close();
       return;
@@ -181,9 +194,9 @@ const nameOf =
 const succeed = (): number => 0;
 
 /** Gives the socket a handle, and returns the function that connects the handle to an endpoint. */
-function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: Endpoint) => void {
+function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: VirtualEndpoint) => void {
   const thread = currentThread();
-  let endpoint: Endpoint | undefined;
+  let endpoint: VirtualEndpoint | undefined;
   const handle = {
     reading: false,
     bytesRead: 0,
@@ -225,7 +238,7 @@ function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: End
   // simulated process, in memory.
   process.universe.cleanUps.push(() => {
     if (socket.destroyed) return;
-    runIn(thread, () => socket.on('error', () => {}).destroy());
+    runInThread(thread, () => socket.on('error', () => {}).destroy());
   });
   return (given) => {
     const inContext = captureContext();

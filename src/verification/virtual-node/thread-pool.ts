@@ -1,5 +1,5 @@
 import fs from 'node:fs';
-import type { AnyFunction, Patches } from './patch.ts';
+import type { AnyFunction, PatchSet } from './patch.ts';
 import type { VirtualProcess } from './process.ts';
 
 // Work for the thread pool is really carried out, and its result is delivered as a scheduled event.
@@ -56,7 +56,7 @@ function ownerOf(handle: object): { readonly destroyed: boolean; readonly errore
   return Reflect.get(handle, owner ?? '');
 }
 
-export function patchWebAssembly(patches: Patches): void {
+export function patchWebAssembly(patches: PatchSet): void {
   for (const name of ['compile', 'instantiate']) {
     patches.replace(
       Reflect.get(globalThis, 'WebAssembly') ?? {},
@@ -69,7 +69,7 @@ export function patchWebAssembly(patches: Patches): void {
 }
 
 /** Files can be read. Other asynchronous access ends the run, and the standard streams are captured. */
-export function patchFiles(patches: Patches): void {
+export function patchFiles(patches: PatchSet): void {
   const read = (process: VirtualProcess, path: string, options?: undefined): Promise<unknown> =>
     process.deliver((async () => fs.readFileSync(path, options))());
   patches.replace(fs.promises, 'readFile', (process) => (path, options) => read(process, path, options));

@@ -2,13 +2,13 @@ import { EventEmitter } from 'node:events';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import workerThreads, { type WorkerOptions } from 'node:worker_threads';
-import { leave } from './escapes.ts';
-import { Modules } from './modules/modules.ts';
-import type { Patches } from './patch.ts';
-import { currentThread, type Environment, type Thread } from './process.ts';
+import { throwSimulationEscape } from './escapes.ts';
+import { ThreadModuleLoader } from './modules/modules.ts';
+import type { PatchSet } from './patch.ts';
+import { currentThread, type Environment, type VirtualThread } from './process.ts';
 
 /** A worker runs its own copy of a module, on the events of the process that started it. */
-export function patchWorkers(patches: Patches): void {
+export function patchWorkers(patches: PatchSet): void {
   const Worker = new Proxy(workerThreads.Worker, {
     construct(Real, [file, options], newTarget) {
       const parent = currentThread();
@@ -28,16 +28,20 @@ export function patchWorkers(patches: Patches): void {
 }
 
 class VirtualWorker extends EventEmitter {
-  readonly #thread: Thread;
+  readonly #thread: VirtualThread;
   readonly #port = Object.assign(new EventEmitter(), { close() {}, ref() {}, unref() {} });
 
-  constructor(parent: Thread, file: string | URL, options: WorkerOptions = {}) {
+  constructor(parent: VirtualThread, file: string | URL, options: WorkerOptions = {}) {
     super();
     const { process } = parent;
     const url = file instanceof URL ? file.href : pathToFileURL(resolve(file)).href;
     if (options.eval)
-      leave(process, 'started a thread from a string of code', 'do the work in this thread');
-    const thread: Thread = {
+      throwSimulationEscape(
+        process,
+        'started a thread from a string of code',
+        'do the work in this thread',
+      );
+    const thread: VirtualThread = {
       process,
       env: { ...(typeof options.env === 'object' ? (options.env as Environment) : parent.env) },
       isAlive: true,
@@ -56,7 +60,11 @@ class VirtualWorker extends EventEmitter {
       parentPort,
       workerData: structuredClone(options.workerData),
     };
-    process.after(0, () => void new Modules({ worker_threads: own }).load(url, { isMain: true }), thread);
+    process.after(
+      0,
+      () => void new ThreadModuleLoader({ worker_threads: own }).load(url, { isMain: true }),
+      thread,
+    );
     post(parent, this, 'online', undefined);
   }
 
@@ -73,7 +81,7 @@ class VirtualWorker extends EventEmitter {
   unref(): void {}
 }
 
-function post(thread: Thread, target: EventEmitter, event: string, value: unknown): void {
+function post(thread: VirtualThread, target: EventEmitter, event: string, value: unknown): void {
   const copy = structuredClone(value);
   thread.process.after(0.1, () => target.emit(event, copy), thread);
 }

@@ -1,8 +1,8 @@
 import { getEventListeners } from 'node:events';
 import { clearImmediate, clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
-import type { AnyFunction, Patches } from './patch.ts';
-import { captureContext, type Thread } from './process.ts';
+import type { AnyFunction, PatchSet } from './patch.ts';
+import { captureContext, type VirtualThread } from './process.ts';
 
 // Timers are taken over as Node creates them, not by replacing `setTimeout`. That includes Node's own timers,
 // such as those of sockets and of `AbortSignal.timeout`, and those of code that kept a copy of the function.
@@ -30,7 +30,7 @@ const sample = setTimeout(() => {}, neverMs);
 clearTimeout(sample);
 const { refresh } = sample;
 
-export function patchTimers(patches: Patches): void {
+export function patchTimers(patches: PatchSet): void {
   // Node keeps a signal from `AbortSignal.timeout` or `AbortSignal.any` in memory until it aborts, and with
   // it its listeners and their simulated process.
   for (const name of ['timeout', 'any']) {
@@ -53,7 +53,7 @@ export function patchTimers(patches: Patches): void {
   });
 }
 
-export function adoptTimeout(resource: object, thread: Thread): void {
+export function adoptTimeout(resource: object, thread: VirtualThread): void {
   const timeout = resource as NodeTimeout;
   const { process } = thread;
   const { name } = timeout._onTimeout;
@@ -90,7 +90,7 @@ export function adoptTimeout(resource: object, thread: Thread): void {
   own();
 }
 
-export function adoptImmediate(resource: object, thread: Thread): void {
+export function adoptImmediate(resource: object, thread: VirtualThread): void {
   const immediate = resource as NodeImmediate;
   const { process } = thread;
   const { scheduler } = process.universe;

@@ -1,13 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
 import { limits, virtualEpochMs } from './limits.ts';
-import { type Carry, VirtualNetwork } from './network.ts';
+import { type DecideDelivery, VirtualNetwork } from './network.ts';
 import { type ProcessOptions, VirtualProcess } from './process.ts';
-import { Scheduler } from './scheduler.ts';
+import { VirtualTimeScheduler } from './scheduler.ts';
 
 /** The processes of one run, and the time and the network that they share. */
-export class Universe {
+export class VirtualCluster {
   readonly seed: number;
-  readonly scheduler = new Scheduler();
+  readonly scheduler = new VirtualTimeScheduler();
   readonly network: VirtualNetwork;
   /** The wall clock at virtual time 0. */
   epochMs: number = virtualEpochMs;
@@ -20,7 +20,7 @@ export class Universe {
   siteOnStack: () => string | undefined = () => undefined;
   readonly #processes: VirtualProcess[] = [];
 
-  constructor(seed: number, carry: Carry) {
+  constructor(seed: number, carry: DecideDelivery) {
     this.seed = seed;
     this.network = new VirtualNetwork(this.scheduler, carry);
 

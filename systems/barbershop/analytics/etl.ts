@@ -1,23 +1,23 @@
 import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
 import type { UpgradeGate } from '../upgrade/gate.ts';
-import { Extractor, type ExtractorContext } from './extractor.ts';
-import { loadedUpTo } from './reports.ts';
+import { EtlExtractor, type ExtractorContext } from './extractor.ts';
+import { warehouseLoadedUpTo } from './reports.ts';
 import { etlSources } from './sources.ts';
-import type { Checkpoint, Warehouse } from './warehouse.ts';
+import type { EtlCheckpoint, Warehouse } from './warehouse.ts';
 import type { EtlRunResult } from './wire.ts';
 
 export interface EtlDependencies {
   readonly warehouse: Warehouse;
-  readonly checkpoints: ReadonlyMap<string, Checkpoint>;
+  readonly checkpoints: ReadonlyMap<string, EtlCheckpoint>;
   readonly gate: UpgradeGate;
 }
 
 /** Runs the extractors at the start and on request, one run at a time. */
-export class Etl {
+export class EtlPipeline {
   readonly #parts: EtlDependencies;
   readonly #context: ExtractorContext;
-  readonly #extractors: readonly Extractor[];
+  readonly #extractors: readonly EtlExtractor[];
   readonly #closing = new AbortController();
   readonly #loop: Promise<void>;
   /** The next queued run. All requests that arrive before it starts share it. */
@@ -32,7 +32,7 @@ export class Etl {
     this.#parts = parts;
     this.#context = context;
     this.#extractors = etlSources.map(
-      (source) => new Extractor(source, warehouse, checkpoints.get(source.service), context),
+      (source) => new EtlExtractor(source, warehouse, checkpoints.get(source.service), context),
     );
     this.#loop = this.#repeat();
   }
@@ -101,7 +101,7 @@ export class Etl {
     for (const extractor of this.#extractors) extractor.share = 0;
     await gate.require('The ETL');
     const problems: string[] = [];
-    const loaded: Extractor[] = [];
+    const loaded: EtlExtractor[] = [];
     await Promise.all(
       this.#extractors.map((extractor) =>
         extractor.catchUp(this.#closing.signal).then(
@@ -113,7 +113,7 @@ export class Etl {
     if (rebuilds || (await warehouse.needsRebuild())) await this.#rebuild();
     for (const extractor of loaded) await extractor.complete(startMs);
     if (problems.length > 0) throw unavailable(problems.sort().join(' '));
-    return { as_of: loadedUpTo(this.#extractors), rows: this.#rows - this.#rowsBefore };
+    return { as_of: warehouseLoadedUpTo(this.#extractors), rows: this.#rows - this.#rowsBefore };
   }
 
   async #rebuild(): Promise<void> {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Extractor } from './extractor.ts';
+import { EtlExtractor } from './extractor.ts';
 import { etlSources } from './sources.ts';
 
 it('after a source has lost events, loads those now at their positions and rereads the tables', async () => {
@@ -21,7 +21,7 @@ it('after a source has lost events, loads those now at their positions and rerea
   };
   const warehouse = { load: async ({ barbers }, { checkpoint }) => loads.push({ barbers, ...checkpoint }) };
   const saved = { cursor: { stream: 's', position: 1, mark: '1:5' }, backfill: { tables: [] } };
-  await new Extractor(etlSources[0], warehouse, saved, context).catchUp(new AbortController().signal);
+  await new EtlExtractor(etlSources[0], warehouse, saved, context).catchUp(new AbortController().signal);
   expect(loads).toMatchObject([
     { barbers: [[7, null, null, 45, false]], cursor: { mark: '1:9' }, backfill: { tables: ['barbers'] } },
     { backfill: { tables: [] } },

@@ -3,7 +3,7 @@ import { type EventFeed, openFeed } from 'holdfast/events';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { limits } from './limits.ts';
 import type { EtlSource } from './sources.ts';
-import { type Checkpoint, sqlStringLiteral, type Warehouse } from './warehouse.ts';
+import { type EtlCheckpoint, sqlStringLiteral, type Warehouse } from './warehouse.ts';
 import {
   type ExportCursor,
   type ExportPage,
@@ -21,7 +21,7 @@ export type ExtractorContext = Pick<ServiceContext, 'name' | 'calls' | 'env' | '
  * The tables supply changes that an older release made without an event, and the later events supply changes
  * and deletions made while the tables were read.
  */
-export class Extractor {
+export class EtlExtractor {
   readonly source: EtlSource;
   /** Rows loaded since the process started. */
   rows = 0;
@@ -30,12 +30,12 @@ export class Extractor {
   readonly #warehouse: Warehouse;
   readonly #context: ExtractorContext;
   readonly #feed: EventFeed;
-  #checkpoint: Checkpoint;
+  #checkpoint: EtlCheckpoint;
 
   constructor(
     source: EtlSource,
     warehouse: Warehouse,
-    saved: Checkpoint | undefined,
+    saved: EtlCheckpoint | undefined,
     context: ExtractorContext,
   ) {
     this.source = source;
@@ -149,7 +149,7 @@ export class Extractor {
     );
   }
 
-  async #commit(batch: RowBatch, change: Partial<Checkpoint>, first?: string): Promise<void> {
+  async #commit(batch: RowBatch, change: Partial<EtlCheckpoint>, first?: string): Promise<void> {
     const checkpoint = { ...this.#checkpoint, ...change };
     await this.#warehouse.load(batch, { source: this.source.service, checkpoint }, first);
     this.#checkpoint = checkpoint;
@@ -167,7 +167,7 @@ export class Extractor {
     this.#context.log.warn({ source: this.source.service, error });
   }
 
-  get #beginning(): Checkpoint {
+  get #beginning(): EtlCheckpoint {
     const backfill = { tables: this.source.tables, after: [0, 0] as const };
     return { cursor: { stream: '', position: 0 }, backfill, asOfMs: undefined };
   }

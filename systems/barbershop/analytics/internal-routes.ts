@@ -9,7 +9,7 @@ import { describeError } from 'holdfast/std';
 import { z } from 'zod';
 import { appointmentStates } from '../booking/states.ts';
 import { formulaStart } from './csv.ts';
-import type { Etl } from './etl.ts';
+import type { EtlPipeline } from './etl.ts';
 import { limits } from './limits.ts';
 import { sqlStringLiteral, type Warehouse } from './warehouse.ts';
 import {
@@ -37,7 +37,7 @@ const Export = z.object({ table: z.enum(exportedTables), format: z.enum(exportFo
 /** Adds the routes that `holdfast barbershop etl`, `export` and the demo use. All need the cluster key. */
 export function internalRoutes(
   app: FastifyInstance,
-  { warehouse, etl }: { readonly warehouse: Warehouse; readonly etl: Etl },
+  { warehouse, etl }: { readonly warehouse: Warehouse; readonly etl: EtlPipeline },
   { requireKey }: Pick<ServiceContext, 'requireKey'>,
 ): void {
   const guarded = { onRequest: requireKey };
@@ -78,7 +78,7 @@ const asText = (column: string): string =>
   `if(regexp_matches(${column}, ${formulaPattern}), '''', '') || ${column} AS ${column}`;
 const namesAsText = `* REPLACE (${asText('first_name')}, ${asText('last_name')})`;
 
-async function* runLines(etl: Etl, rebuilds: boolean): AsyncGenerator<string> {
+async function* runLines(etl: EtlPipeline, rebuilds: boolean): AsyncGenerator<string> {
   const ended = etl.run({ rebuilds }).catch((error: unknown) => ({ detail: describeError(error) }));
   for (let last: EtlProgressLine | undefined; last === undefined; ) {
     last = await Promise.race([ended, setTimeout(limits.progressMs, undefined)]);

@@ -7,7 +7,7 @@ import {
 } from '../contracts/analytics.ts';
 import { etlSources } from './sources.ts';
 import {
-  type Checkpoint,
+  type EtlCheckpoint,
   queryRows,
   readCheckpoints,
   readSqlScript,
@@ -30,7 +30,9 @@ const noMetrics = {
 } as BarberMetrics;
 
 /** Returns the time up to which all sources are loaded, or null if a source has never been loaded. */
-export function loadedUpTo(loaded: readonly (Pick<Checkpoint, 'asOfMs'> | undefined)[]): string | null {
+export function warehouseLoadedUpTo(
+  loaded: readonly (Pick<EtlCheckpoint, 'asOfMs'> | undefined)[],
+): string | null {
   const atMs = Math.min(...loaded.map((each) => each?.asOfMs ?? 0));
   return atMs === 0 ? null : new Date(atMs).toISOString();
 }
@@ -66,7 +68,7 @@ async function totals(connection: DuckDBConnection, range: DateRange, id?: numbe
   const rows = await figures(connection, 'employee_id', range, id);
   const byId = new Map(rows.map((row) => [row.employee_id, row]));
   return {
-    as_of: loadedUpTo(etlSources.map(({ service }) => checkpoints.get(service))),
+    as_of: warehouseLoadedUpTo(etlSources.map(({ service }) => checkpoints.get(service))),
     barbers: barbers.map((barber) => ({ ...barber, ...noMetrics, ...byId.get(barber.employee_id) })),
   };
 }

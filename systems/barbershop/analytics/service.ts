@@ -3,10 +3,10 @@ import { implement, variable } from 'holdfast';
 import { userCheckClient } from '../chat/people.ts';
 import { AnalyticsApi, BarberMetrics, BarberRow } from '../contracts/analytics.ts';
 import { detailErrorBody, status } from '../responses.ts';
-import { type Caller, labModeCaller, openIdentities } from '../tokens.ts';
+import { type Caller, labModeCaller, openIdentityVerifier } from '../tokens.ts';
 import { UpgradeGate } from '../upgrade/gate.ts';
 import { csvFile } from './csv.ts';
-import { Etl } from './etl.ts';
+import { EtlPipeline } from './etl.ts';
 import { internalRoutes } from './internal-routes.ts';
 import { limits } from './limits.ts';
 import { reportBarber, reportBarbers } from './reports.ts';
@@ -27,12 +27,12 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
     async start(context) {
       const file = join(context.env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
       const check = userCheckClient(context);
-      const identities = openIdentities<Caller>(context, {
+      const identities = openIdentityVerifier<Caller>(context, {
         holder: async (token, isDirect) => (isDirect ? check(token.id) : token),
       });
       const warehouse = await Warehouse.open(file, context.config.WAREHOUSE_MEMORY_MB);
       const gate = new UpgradeGate(context.discovery);
-      const etl = new Etl({ warehouse, checkpoints: await warehouse.checkpoints(), gate }, context);
+      const etl = new EtlPipeline({ warehouse, checkpoints: await warehouse.checkpoints(), gate }, context);
       context.onDrain(() => void etl.close());
       return { identities, warehouse, gate, etl };
     },

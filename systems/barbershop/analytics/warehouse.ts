@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 import type { ExportCursor, RowBatch, SourceTableName } from './wire.ts';
 
 /** How far a source has been loaded. */
-export interface Checkpoint {
+export interface EtlCheckpoint {
   readonly cursor: FeedCursor;
   /** The tables that the backfill has yet to read, and how far it is in the first. */
   readonly backfill: { readonly tables: readonly SourceTableName[]; readonly after: ExportCursor };
@@ -108,12 +108,16 @@ export class Warehouse {
     [this.#loads, this.reports, this.exports] = lanes;
   }
 
-  checkpoints(): Promise<ReadonlyMap<string, Checkpoint>> {
+  checkpoints(): Promise<ReadonlyMap<string, EtlCheckpoint>> {
     return this.#loads.run(readCheckpoints);
   }
 
   /** Commits a batch, its effect on the reports and its checkpoint together. `first` is SQL to run before. */
-  load(batch: RowBatch, saved?: { source: string; checkpoint: Checkpoint }, first?: string): Promise<void> {
+  load(
+    batch: RowBatch,
+    saved?: { source: string; checkpoint: EtlCheckpoint },
+    first?: string,
+  ): Promise<void> {
     return this.#loads.run(async (connection) => {
       if (first !== undefined) await connection.run(first);
       if (Object.values(batch).some((rows) => rows.length > 0)) {
@@ -168,7 +172,7 @@ export class Warehouse {
   }
 }
 
-export async function readCheckpoints(connection: DuckDBConnection): Promise<Map<string, Checkpoint>> {
+export async function readCheckpoints(connection: DuckDBConnection): Promise<Map<string, EtlCheckpoint>> {
   const rows = await queryRows<{ source: string; state: string }>(connection, 'FROM checkpoint');
   return new Map(rows.map(({ source, state }) => [source, JSON.parse(state)]));
 }

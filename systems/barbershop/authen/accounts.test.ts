@@ -6,14 +6,14 @@ import { type Argon2Cost, Gateways, Passwords } from 'holdfast/identity';
 import { parseEnvironment } from 'holdfast/service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { authenEvents } from '../events.ts';
-import { Accounts } from './accounts.ts';
+import { AccountLifecycle } from './accounts.ts';
 import { SignInAttempts } from './attempts.ts';
 import { UserChangeFeed } from './changes.ts';
 import { limits } from './limits.ts';
-import { Revocations } from './revocations.ts';
+import { RevocationNotifier } from './revocations.ts';
 import { migrations, type Tables } from './schema.ts';
-import { openKeys } from './signing-keys.ts';
-import { Users } from './users.ts';
+import { openSigningKeys } from './signing-keys.ts';
+import { UserRepository } from './users.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const { clock, random } = host;
@@ -31,7 +31,7 @@ let database: Database<Tables>;
 /** The Argon2 cost of every hash computed. */
 let work: Argon2Cost[];
 
-async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
+async function accountsAt(cost: Argon2Cost): Promise<AccountLifecycle> {
   const context = {
     host,
     log: {} as never,
@@ -39,12 +39,12 @@ async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
     discovery: { watch: () => () => {} },
   };
   const changes = new UserChangeFeed(database, clock);
-  return new Accounts({
-    users: new Users(database, changes),
+  return new AccountLifecycle({
+    users: new UserRepository(database, changes),
     passwords: new Passwords(random, cost, (event) => work.push(event.cost)),
     attempts: new SignInAttempts(database, clock),
-    keys: await openKeys(database, clock),
-    revocations: new Revocations(changes, new Gateways(context), context),
+    keys: await openSigningKeys(database, clock),
+    revocations: new RevocationNotifier(changes, new Gateways(context), context),
     clock,
   });
 }

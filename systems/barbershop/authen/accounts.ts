@@ -4,15 +4,15 @@ import { badCredentials, type Caller, tokenAudience } from '../tokens.ts';
 import type { SignInAttempts } from './attempts.ts';
 import { normalizeUnicode, type Registration } from './core/fields.ts';
 import { limits } from './limits.ts';
-import type { Revocations } from './revocations.ts';
-import type { Account, User, Users } from './users.ts';
+import type { RevocationNotifier } from './revocations.ts';
+import type { Account, User, UserRepository } from './users.ts';
 
 export interface AccountDependencies {
-  readonly users: Users;
+  readonly users: UserRepository;
   readonly passwords: Passwords;
   readonly attempts: SignInAttempts;
   readonly keys: SigningKeys;
-  readonly revocations: Revocations;
+  readonly revocations: RevocationNotifier;
   readonly clock: Clock;
 }
 
@@ -24,7 +24,7 @@ export interface Session {
 }
 
 /** Manages the lifecycle of accounts, from sign-up to deletion. */
-export class Accounts {
+export class AccountLifecycle {
   readonly #parts: AccountDependencies;
 
   constructor(parts: AccountDependencies) {

@@ -1,10 +1,14 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import type { Accounts } from './accounts.ts';
+import type { AccountLifecycle } from './accounts.ts';
 
 /** Registers the route of `holdfast barbershop admin`. */
-export function adminRoute(app: FastifyInstance, accounts: Accounts, context: ServiceContext): void {
+export function adminRoute(
+  app: FastifyInstance,
+  accounts: AccountLifecycle,
+  context: ServiceContext,
+): void {
   const path = '/_holdfast/admins/:username';
   app.put<{ Params: { username: string } }>(path, { onRequest: context.requireKey }, async ({ params }) => {
     if (context.env.clusterKey === undefined) {

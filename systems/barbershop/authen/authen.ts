@@ -1,16 +1,16 @@
 import { Passwords } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
-import { openIdentities } from '../tokens.ts';
-import { Accounts } from './accounts.ts';
+import { openIdentityVerifier } from '../tokens.ts';
+import { AccountLifecycle } from './accounts.ts';
 import { SignInAttempts } from './attempts.ts';
 import { UserChangeFeed } from './changes.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
-import { Revocations } from './revocations.ts';
+import { RevocationNotifier } from './revocations.ts';
 import type { Tables } from './schema.ts';
-import { openKeys } from './signing-keys.ts';
-import { Users } from './users.ts';
+import { openSigningKeys } from './signing-keys.ts';
+import { UserRepository } from './users.ts';
 
 export type AuthenStartContext = ServiceContext<Tables> & { readonly guard: Guard<Tables> };
 
@@ -23,11 +23,11 @@ export async function openAuthen(
 ) {
   const { clock, random } = context.host;
   const { database, guard } = context;
-  const keys = await openKeys(database, clock);
+  const keys = await openSigningKeys(database, clock);
   const changes = new UserChangeFeed(database, clock);
-  const users = new Users(database, changes, guard);
+  const users = new UserRepository(database, changes, guard);
   await users.fillKeys();
-  const identities = openIdentities(context, {
+  const identities = openIdentityVerifier(context, {
     claimed: (id) => users.find(id),
     // Look the user up in the database, so that an ended session is rejected at once, even if a gateway still
     // accepts it.
@@ -37,8 +37,8 @@ export async function openAuthen(
   const { gateways } = identities;
   const attempts = new SignInAttempts(database, clock);
   const passwords = new Passwords(random, { ...limits.argon2, memoryKib });
-  const revocations = new Revocations(changes, gateways, context);
-  const accounts = new Accounts({ users, passwords, attempts, keys, revocations, clock });
+  const revocations = new RevocationNotifier(changes, gateways, context);
+  const accounts = new AccountLifecycle({ users, passwords, attempts, keys, revocations, clock });
   const endUpkeep = keepUp(context, async () => {
     await keys.refresh();
     await attempts.removeOld();

@@ -1,11 +1,11 @@
 import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Action, ActionContext } from 'holdfast/transactions';
-import { accountActionFields, type Deletion } from '../deletion/wire.ts';
+import { accountActionFields, type UserDeletion } from '../deletion/wire.ts';
 import type { Tables } from './schema.ts';
 import { eraseUser } from './users.ts';
 
-type Context = ActionContext<Deletion, Tables>;
+type Context = ActionContext<UserDeletion, Tables>;
 
 /**
  * The authen service's actions for both kinds of account deletion. `announce` revokes the tokens of an erased
@@ -14,7 +14,7 @@ type Context = ActionContext<Deletion, Tables>;
 export function deletionActions(
   clock: Clock,
   announce: (userId: number) => Promise<void>,
-): Record<string, Action<Deletion, Tables>> {
+): Record<string, Action<UserDeletion, Tables>> {
   const erase = ({ tx, input }: Context): Promise<boolean> => eraseUser(tx, input.userId);
   // This runs after the commit: the change feed needs an exclusive transaction, and the action's is not.
   const after = ({ input }: Pick<Context, 'input'>): Promise<void> => announce(input.userId);

@@ -5,7 +5,7 @@ import { AuthenApi } from '../contracts/authen.ts';
 import { withPhaseLogging } from '../deletion/logged.ts';
 import { authenEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
-import { capabilities } from '../upgrade/gate.ts';
+import { upgradeCapabilities } from '../upgrade/gate.ts';
 import { adminRoute } from './admin-route.ts';
 import { type AuthenStartContext, openAuthen } from './authen.ts';
 import { changeRoutes } from './change-routes.ts';
@@ -16,16 +16,16 @@ import { Authen } from './gen/authen_pb.js';
 import { authenticate, handlers } from './handlers.ts';
 import { limits } from './limits.ts';
 import { migrations } from './schema.ts';
-import type { Users } from './users.ts';
+import type { UserRepository } from './users.ts';
 
 const forms = ['signUp', 'changePassword'];
 
 /** The service for accounts and authentication. Several instances share one database. */
 export function authenService(environment: AuthenEnvironment) {
   // The gRPC services are created before the state, so they get the users through this promise.
-  const opened = Promise.withResolvers<Users>();
+  const opened = Promise.withResolvers<UserRepository>();
   return implement(AuthenApi, {
-    metadata: capabilities,
+    metadata: upgradeCapabilities,
     database: { migrations },
     limits: { bodyBytesMax: limits.bodyBytesMax },
     publishes: authenEvents,

@@ -6,7 +6,7 @@ import { KeySource, type SigningKeys, TokenVerifier } from 'holdfast/identity';
 import { expect, it } from 'vitest';
 import { limits } from './limits.ts';
 import { migrations } from './schema.ts';
-import { openKeys } from './signing-keys.ts';
+import { openSigningKeys } from './signing-keys.ts';
 
 const keyAnnouncedMs = 3_600_000;
 const keyRotationMs = 7 * 24 * keyAnnouncedMs;
@@ -29,7 +29,7 @@ it('all instances sign with the same keys, and no token is refused while they ch
   );
   try {
     const clock = new HandClock();
-    const instances = await Promise.all(databases.map((database) => openKeys(database, clock)));
+    const instances = await Promise.all(databases.map((database) => openSigningKeys(database, clock)));
     const [first, ...others] = instances as [SigningKeys, ...SigningKeys[]];
     expect(first.publicKeys.keys).toHaveLength(1);
     for (const { publicKeys } of others) expect(publicKeys).toEqual(first.publicKeys);
@@ -66,7 +66,7 @@ it('a temporary forward clock jump neither drops a key nor blocks later rotation
     { file: ':memory:' },
     { host, schema: { owner: 'authen', migrations } },
   );
-  const signing = await openKeys(database, clock);
+  const signing = await openSigningKeys(database, clock);
   const [first] = signing.publicKeys.keys;
   clock.atMs += 10 * keyRotationMs;
   await signing.refresh();

@@ -5,7 +5,7 @@ import { issuerName } from '../tokens.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
 
-export function openKeys(database: Database<Tables>, clock: Clock): Promise<SigningKeys> {
+export function openSigningKeys(database: Database<Tables>, clock: Clock): Promise<SigningKeys> {
   const lifetimeMs = limits.tokenLifetimeMs;
   return SigningKeys.open(database, clock, { issuer: issuerName, table: 'signing_keys', lifetimeMs });
 }

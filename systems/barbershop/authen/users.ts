@@ -1,7 +1,7 @@
 import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import { withoutDeletionGuard } from '../deletion/unguarded.ts';
-import { userKey } from '../deletion/wire.ts';
+import { userLockKey } from '../deletion/wire.ts';
 import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../events.ts';
 import type { UserChangeFeed } from './changes.ts';
 import { type Registration, type UserType, usernameKey } from './core/fields.ts';
@@ -38,7 +38,7 @@ const columns = [
 const nextSession = sql<number>`session + 1`;
 
 /** The users in the database. Finding and listing them goes to the replicas. */
-export class Users {
+export class UserRepository {
   readonly #database: Database<Tables>;
   readonly #changes: UserChangeFeed;
   readonly #guard: Guard<Tables>;
@@ -102,7 +102,7 @@ export class Users {
   }
 
   async find(id: number): Promise<User | undefined> {
-    await this.#guard.wait([userKey(id)]);
+    await this.#guard.wait([userLockKey(id)]);
     return this.#database
       .replica()
       .selectFrom('users')
@@ -203,7 +203,7 @@ export class Users {
   }
 
   async remove(id: number): Promise<boolean> {
-    await this.#guard.wait([userKey(id)]);
+    await this.#guard.wait([userLockKey(id)]);
     const wasThere = await this.#database.exclusively(async (tx) => {
       const isErased = await eraseUser(tx, id);
       if (isErased) await this.#changes.note(tx, id);
@@ -247,7 +247,7 @@ export async function eraseUser(tx: Transaction<Tables>, id: number): Promise<bo
   return numDeletedRows > 0;
 }
 
-const keysOf = (users: readonly Pick<User, 'id'>[]): string[] => users.map(({ id }) => userKey(id));
+const keysOf = (users: readonly Pick<User, 'id'>[]): string[] => users.map(({ id }) => userLockKey(id));
 
 const accountIn = ({ password, ...user }: User & Pick<Account, 'password'>): Account => ({
   user,

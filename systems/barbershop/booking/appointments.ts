@@ -1,11 +1,11 @@
 import { type Database, sql, type Transaction } from 'holdfast';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
-import type { Slot } from './hours.ts';
+import type { AppointmentSlot } from './hours.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
 import { type AppointmentState, slotOccupyingStates, upcomingStates } from './states.ts';
 
-export interface Appointment extends Slot {
+export interface Appointment extends AppointmentSlot {
   readonly id: number;
   readonly employeeId: number;
   readonly customerId: number;
@@ -59,7 +59,7 @@ export const openAppointmentsOf = (from: BookingReader, userId: number): Promise
 export const overlappingAppointments = (
   from: BookingReader,
   employeeId: number,
-  period: Slot,
+  period: AppointmentSlot,
 ): Promise<Appointment[]> =>
   all(from)
     .where('employee_id', '=', employeeId)

@@ -1,7 +1,7 @@
 import { ApiError, type Database, HoldfastError } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import type { UserLookup } from '../chat/people.ts';
-import { memberKeys, userKey } from '../deletion/wire.ts';
+import { chatMemberLockKeys, userLockKey } from '../deletion/wire.ts';
 import { notAllowed } from '../responses.ts';
 import { badCredentials } from '../tokens.ts';
 import type { UpgradeGate } from '../upgrade/gate.ts';
@@ -14,13 +14,13 @@ import {
   overlappingAppointments,
   setAppointmentState,
 } from './appointments.ts';
-import { type DeletionDependencies, isDeactivated, isErased } from './deletion.ts';
-import { type Hours, type Slot, slotAt, slotsOn } from './hours.ts';
+import { type DeletionDependencies, isDeactivated, isUserErased } from './deletion.ts';
+import { type AppointmentSlot, slotAt, slotsOn, type WorkingHoursConfig } from './hours.ts';
 import { limits } from './limits.ts';
 import { cancelReminder, planReminder } from './reminders.ts';
 import { appointmentNoticeOf } from './sagas.ts';
 import type { Tables } from './schema.ts';
-import type { Transition } from './states.ts';
+import type { AppointmentTransition } from './states.ts';
 
 export interface BookingDependencies extends DeletionDependencies {
   readonly database: Database<Tables>;
@@ -31,7 +31,7 @@ export interface BookingDependencies extends DeletionDependencies {
 }
 
 /** The operations of barbers and customers on working hours and appointments. */
-export class Bookings {
+export class BookingOperations {
   readonly #parts: BookingDependencies;
 
   constructor(parts: BookingDependencies) {
@@ -39,10 +39,10 @@ export class Bookings {
   }
 
   /** Existing appointments keep their time and price. */
-  setHours(employeeId: number, given: Hours): Promise<void> {
+  setHours(employeeId: number, given: WorkingHoursConfig): Promise<void> {
     const hours = JSON.stringify(given);
-    return this.#parts.guard.write([userKey(employeeId)], async (tx) => {
-      if (await isErased(tx, employeeId)) throw badCredentials();
+    return this.#parts.guard.write([userLockKey(employeeId)], async (tx) => {
+      if (await isUserErased(tx, employeeId)) throw badCredentials();
       await tx
         .insertInto('working_hours')
         .values({ employee_id: employeeId, hours })
@@ -52,15 +52,15 @@ export class Bookings {
   }
 
   /** Returns undefined for a barber who has set no hours. Rejects with `not_found` for a non-barber. */
-  async hoursOf(employeeId: number): Promise<Hours | undefined> {
+  async hoursOf(employeeId: number): Promise<WorkingHoursConfig | undefined> {
     const { database, guard } = this.#parts;
-    await guard.wait([userKey(employeeId)]);
+    await guard.wait([userLockKey(employeeId)]);
     const hours = await bookableHours(database, employeeId);
     if (hours === undefined) await this.#requireBarber(employeeId);
     return hours;
   }
 
-  async freeSlots(employeeId: number, date: string): Promise<Slot[]> {
+  async freeSlots(employeeId: number, date: string): Promise<AppointmentSlot[]> {
     const { database, guard, clock } = this.#parts;
     const hours = await this.hoursOf(employeeId);
     const nowMs = clock.wallMs();
@@ -68,7 +68,7 @@ export class Bookings {
     const day = { startsAtMs: slots[0]?.startsAtMs ?? 0, endsAtMs: slots.at(-1)?.endsAtMs ?? 0 };
     const taken = await guard.read(
       () => overlappingAppointments(database, employeeId, day),
-      (rows) => rows.flatMap(memberKeys),
+      (rows) => rows.flatMap(chatMemberLockKeys),
     );
     return slots.filter((slot) =>
       taken.every((each) => each.endsAtMs <= slot.startsAtMs || each.startsAtMs >= slot.endsAtMs),
@@ -78,7 +78,7 @@ export class Bookings {
   async book(customerId: number, employeeId: number, startsAtMs: number): Promise<Appointment> {
     const { database, guard, gate, sagas, clock, confirmMs } = this.#parts;
     await gate.require('Booking');
-    const offerIn = async (from: BookingReader, hours: Hours | undefined) => {
+    const offerIn = async (from: BookingReader, hours: WorkingHoursConfig | undefined) => {
       const slot = hours && slotAt(hours, startsAtMs);
       if (startsAtMs <= clock.wallMs())
         throw new HoldfastError('invalid_argument', 'This time is in the past.');
@@ -91,8 +91,8 @@ export class Bookings {
     // Most requests that lose a race for a slot are refused here, without a write lock or a call to authen.
     await offerIn(database, await this.hoursOf(employeeId));
     await this.#requireBarber(employeeId);
-    const appointment = await guard.write(memberKeys({ customerId, employeeId }), async (tx) => {
-      if (await isErased(tx, customerId)) throw badCredentials();
+    const appointment = await guard.write(chatMemberLockKeys({ customerId, employeeId }), async (tx) => {
+      if (await isUserErased(tx, customerId)) throw badCredentials();
       if (await isDeactivated(tx, customerId))
         throw new HoldfastError('permission_denied', 'Your account is being deleted.');
       const offer = await offerIn(tx, await bookableHours(tx, employeeId));
@@ -106,13 +106,17 @@ export class Bookings {
     return appointment;
   }
 
-  change(userId: number, id: number, { from, to, isForCustomer }: Transition): Promise<Appointment> {
+  change(
+    userId: number,
+    id: number,
+    { from, to, isForCustomer }: AppointmentTransition,
+  ): Promise<Appointment> {
     const { guard, sagas, clock } = this.#parts;
     return guard.write([], async (tx) => {
       const appointment = await findAppointment(tx, id);
       if (appointment?.customerId !== userId && appointment?.employeeId !== userId)
         throw new ApiError('not_found', undefined, 'Appointment not found.');
-      await guard.check(tx, memberKeys(appointment));
+      await guard.check(tx, chatMemberLockKeys(appointment));
       if (userId !== appointment.employeeId && !isForCustomer) throw notAllowed();
       const { state, transactionId } = appointment;
       if (!from.includes(state))
@@ -133,7 +137,7 @@ export class Bookings {
     const { database, guard, clock } = this.#parts;
     return guard.read(
       () => appointmentsOf(database, userId, Math.floor(clock.wallMs())),
-      (rows) => rows.flatMap(memberKeys),
+      (rows) => rows.flatMap(chatMemberLockKeys),
     );
   }
 
@@ -142,14 +146,17 @@ export class Bookings {
   }
 }
 
-async function bookableHours(from: BookingReader, employeeId: number): Promise<Hours | undefined> {
+async function bookableHours(
+  from: BookingReader,
+  employeeId: number,
+): Promise<WorkingHoursConfig | undefined> {
   if (await isDeactivated(from, employeeId)) throw noSuchBarber();
   const row = await from
     .selectFrom('working_hours')
     .select('hours')
     .where('employee_id', '=', employeeId)
     .executeTakeFirst();
-  if (row === undefined && (await isErased(from, employeeId))) throw noSuchBarber();
+  if (row === undefined && (await isUserErased(from, employeeId))) throw noSuchBarber();
   return row && JSON.parse(row.hours);
 }
 

@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Action } from 'holdfast/transactions';
-import { accountActionFields, type Deletion } from '../deletion/wire.ts';
+import { accountActionFields, type UserDeletion } from '../deletion/wire.ts';
 import {
   type BookingReader,
   type BookingTransaction,
@@ -18,7 +18,7 @@ export interface DeletionDependencies {
 }
 
 /** The booking service's actions for both kinds of account deletion. */
-export function deletionActions(parts: DeletionDependencies): Record<string, Action<Deletion, Tables>> {
+export function deletionActions(parts: DeletionDependencies): Record<string, Action<UserDeletion, Tables>> {
   return {
     'delete-account': {
       ...accountActionFields,
@@ -77,7 +77,7 @@ const isIn =
   async (from: BookingReader, userId: number): Promise<boolean> =>
     (await from.selectFrom(table).select('user_id').where('user_id', '=', userId).execute()).length > 0;
 
-export const isErased = isIn('erased_users');
+export const isUserErased = isIn('erased_users');
 
 /** Whether a deletion of the user is in its grace period. */
 export const isDeactivated = isIn('booking_stops');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Hours, slotAt, slotsOn } from './hours.ts';
+import { slotAt, slotsOn, WorkingHoursConfig } from './hours.ts';
 
 const sundays = (time_zone, ...sun) => ({ time_zone, slot_minutes: 60, price: 15, week: { sun } });
 const starts = (hours, date) =>
@@ -37,5 +37,5 @@ it.each([
   [false, sundays('UTC', ['12:00', '24:01'])],
   [false, { ...sundays('UTC'), week: { monday: [] } }],
 ])('the validity check returns %s for the hours %j', (isValid, hours) =>
-  expect(Hours.safeParse(hours).success).toBe(isValid),
+  expect(WorkingHoursConfig.safeParse(hours).success).toBe(isValid),
 );

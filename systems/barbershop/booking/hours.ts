@@ -15,15 +15,15 @@ const Day = z
   }, 'ranges must not overlap');
 
 /** A barber's working hours, in the wall-clock time of the barber's zone. */
-export const Hours = z.object({
+export const WorkingHoursConfig = z.object({
   time_zone: z.string().refine(isZone, 'must be a time zone such as Europe/Chisinau'),
   slot_minutes: z.int().min(1).max(1_440),
   price: z.number().min(0).max(1e9),
   week: z.partialRecord(z.enum(weekdays), Day),
 });
-export type Hours = z.infer<typeof Hours>;
+export type WorkingHoursConfig = z.infer<typeof WorkingHoursConfig>;
 
-export interface Slot {
+export interface AppointmentSlot {
   readonly startsAtMs: number;
   readonly endsAtMs: number;
 }
@@ -32,10 +32,13 @@ export interface Slot {
  * Returns the slots of a date, `2027-03-28`, in order. Each lasts `slot_minutes` of elapsed time, so a range
  * that spans a daylight saving change has fewer or more of them.
  */
-export function slotsOn({ time_zone: zone, slot_minutes: minutes, week }: Hours, date: string): Slot[] {
+export function slotsOn(
+  { time_zone: zone, slot_minutes: minutes, week }: WorkingHoursConfig,
+  date: string,
+): AppointmentSlot[] {
   const midnightMs = Date.parse(date);
   const lengthMs = minutes * minuteMs;
-  const slots: Slot[] = [];
+  const slots: AppointmentSlot[] = [];
   for (const range of week[weekdays[new Date(midnightMs).getUTCDay()] as keyof typeof week] ?? []) {
     const [fromMs = 0, toMs = 0] = range.map((time) => instantOf(zone, midnightMs + clockMs(time)));
     for (let atMs = fromMs; atMs + lengthMs <= toMs; atMs += lengthMs)
@@ -44,7 +47,7 @@ export function slotsOn({ time_zone: zone, slot_minutes: minutes, week }: Hours,
   return slots.sort((one, other) => one.startsAtMs - other.startsAtMs);
 }
 
-export function slotAt(hours: Hours, atMs: number): Slot | undefined {
+export function slotAt(hours: WorkingHoursConfig, atMs: number): AppointmentSlot | undefined {
   const date = wallTimeOf(hours.time_zone, atMs).split(' ')[0] as string;
   return slotsOn(hours, date).find(({ startsAtMs }) => startsAtMs === atMs);
 }

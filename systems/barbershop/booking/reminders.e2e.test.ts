@@ -1,10 +1,10 @@
 import { startServices } from 'holdfast/api/testing';
 import { defineService } from 'holdfast/service';
 import { expect, it } from 'vitest';
-import { Bookings } from './bookings.ts';
+import { BookingOperations } from './bookings.ts';
 import { eraseUser } from './deletion.ts';
 import { booking } from './service.ts';
-import { transitions } from './states.ts';
+import { appointmentTransitions } from './states.ts';
 
 const hourMs = 3_600_000;
 
@@ -15,7 +15,7 @@ it('reminds once a day before, and not after a cancellation or during or after a
   const write = (_, work) => database.transaction().execute(work);
   const sagas = { booking: { signal() {} }, notice: { start() {} } };
   const parts = { sagas, clock: { wallMs: Date.now }, guard: { write, check() {} } };
-  const bookings = new Bookings(parts);
+  const bookings = new BookingOperations(parts);
   for (const id of [1, 2, 3, 4, 5]) {
     const startsAtMs = Date.now() + (id === 5 ? 23 : 48) * hourMs + id;
     const times = { starts_at_ms: startsAtMs, ends_at_ms: startsAtMs + 1, time_zone: 'UTC' };
@@ -28,9 +28,9 @@ it('reminds once a day before, and not after a cancellation or during or after a
       transaction_id: '',
     };
     await database.insertInto('appointments').values(row).execute();
-    await bookings.change(9, id, transitions.confirm);
+    await bookings.change(9, id, appointmentTransitions.confirm);
   }
-  await bookings.change(2, 2, transitions.cancel);
+  await bookings.change(2, 2, appointmentTransitions.cancel);
   await write([], (tx) => eraseUser(tx, 3, parts));
   await database.insertInto('booking_stops').values({ user_id: 4, transaction_id: '' }).execute();
   const remindedAfter = async (hours) => {

@@ -50,8 +50,8 @@ const booking = defineSaga('booking', Booking)
 /** Posts a notice after the booking saga has ended. */
 const notice = defineSaga<Notice>('booking-notice').remote('post', inChat);
 
-export const sagas = { booking, notice };
-export type Sagas = TransactionClients<typeof sagas>;
+export const bookingSagas = { booking, notice };
+export type Sagas = TransactionClients<typeof bookingSagas>;
 
 /** Frees the slot unless the barber has replied meanwhile. Returns what became of the request. */
 async function release(

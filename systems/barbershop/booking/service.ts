@@ -2,24 +2,24 @@ import { implement, variable } from 'holdfast';
 import { userCheckClient } from '../chat/people.ts';
 import { BookingApi } from '../contracts/booking.ts';
 import { withPhaseLogging } from '../deletion/logged.ts';
-import { userKey } from '../deletion/wire.ts';
+import { userLockKey } from '../deletion/wire.ts';
 import { UserDeleted } from '../events.ts';
 import { notAllowed, status } from '../responses.ts';
-import { type Caller, isAnonymous, openIdentities } from '../tokens.ts';
+import { type Caller, isAnonymous, openIdentityVerifier } from '../tokens.ts';
 import { UpgradeGate } from '../upgrade/gate.ts';
 import type { Appointment } from './appointments.ts';
-import { Bookings } from './bookings.ts';
-import { deletionActions, eraseUser, isErased } from './deletion.ts';
+import { BookingOperations } from './bookings.ts';
+import { deletionActions, eraseUser, isUserErased } from './deletion.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { exportRoutes } from './export.ts';
-import type { Slot } from './hours.ts';
+import type { AppointmentSlot } from './hours.ts';
 import { limits } from './limits.ts';
 import { ReminderJob, sendReminder } from './reminders.ts';
-import { sagas } from './sagas.ts';
+import { bookingSagas } from './sagas.ts';
 import { migrations } from './schema.ts';
-import { transitions } from './states.ts';
+import { appointmentTransitions } from './states.ts';
 
-const timesOf = ({ startsAtMs, endsAtMs }: Slot) => ({
+const timesOf = ({ startsAtMs, endsAtMs }: AppointmentSlot) => ({
   starts_at: new Date(startsAtMs).toISOString(),
   ends_at: new Date(endsAtMs).toISOString(),
 });
@@ -39,14 +39,14 @@ export const booking = implement(BookingApi, {
   limits: { bodyBytesMax: limits.bodyBytesMax },
   upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
   publishes: [AppointmentChanged, AppointmentErased],
-  sagas,
+  sagas: bookingSagas,
   start(context) {
     const check = userCheckClient(context);
-    const identities = openIdentities<Caller>(context, {
+    const identities = openIdentityVerifier<Caller>(context, {
       claimed: check,
       async holder(token, isDirect) {
-        await context.guard.wait([userKey(token.id)]);
-        if (await isErased(context.database, token.id)) return undefined;
+        await context.guard.wait([userLockKey(token.id)]);
+        if (await isUserErased(context.database, token.id)) return undefined;
         return isDirect ? check(token.id) : token;
       },
     });
@@ -67,7 +67,7 @@ export const booking = implement(BookingApi, {
   middleware: [
     ({ state, database, guard, sagas, config }, next) =>
       next({
-        bookings: new Bookings({
+        bookings: new BookingOperations({
           ...state,
           database,
           guard,
@@ -94,12 +94,16 @@ export const booking = implement(BookingApi, {
       return shown(appointment);
     },
     appointments: async (_, { bookings, user }) => (await bookings.list(user.id)).map(shown),
-    confirm: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.confirm).then(shown),
-    decline: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.decline).then(shown),
+    confirm: ({ id }, { bookings, user }) =>
+      bookings.change(user.id, id, appointmentTransitions.confirm).then(shown),
+    decline: ({ id }, { bookings, user }) =>
+      bookings.change(user.id, id, appointmentTransitions.decline).then(shown),
     complete: ({ id }, { bookings, user }) =>
-      bookings.change(user.id, id, transitions.complete).then(shown),
-    noShow: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.noShow).then(shown),
-    cancel: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.cancel).then(shown),
+      bookings.change(user.id, id, appointmentTransitions.complete).then(shown),
+    noShow: ({ id }, { bookings, user }) =>
+      bookings.change(user.id, id, appointmentTransitions.noShow).then(shown),
+    cancel: ({ id }, { bookings, user }) =>
+      bookings.change(user.id, id, appointmentTransitions.cancel).then(shown),
     status,
   },
   allow: { actions: ['gateway'] },

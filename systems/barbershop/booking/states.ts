@@ -20,16 +20,16 @@ export const slotOccupyingStates: readonly AppointmentState[] = [
 /** An appointment in one of these states is still to take place. */
 export const upcomingStates: readonly AppointmentState[] = ['requested', 'confirmed'];
 
-export interface Transition {
+export interface AppointmentTransition {
   readonly from: readonly AppointmentState[];
   readonly to: AppointmentState;
   readonly isForCustomer?: boolean;
 }
 
-export const transitions = {
+export const appointmentTransitions = {
   confirm: { from: ['requested'], to: 'confirmed' },
   decline: { from: ['requested'], to: 'declined' },
   complete: { from: ['confirmed'], to: 'completed' },
   noShow: { from: ['confirmed'], to: 'no_show' },
   cancel: { from: upcomingStates, to: 'cancelled', isForCustomer: true },
-} satisfies Record<string, Transition>;
+} satisfies Record<string, AppointmentTransition>;

@@ -1,14 +1,14 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast';
-import { badCredentials, type Identities } from '../tokens.ts';
+import { badCredentials, type IdentityVerifier } from '../tokens.ts';
 import { type Chat, type Chats, isMember } from './chats.ts';
 import type { UserDirectory } from './people.ts';
-import type { Person } from './person.ts';
-import type { Tickets } from './tickets.ts';
+import type { ChatUser } from './person.ts';
+import type { WebSocketTickets } from './tickets.ts';
 
 export interface AdmittedMember {
   readonly chat: Chat;
-  readonly person: Person;
+  readonly person: ChatUser;
   /** The client already has the messages up to this sequence number. */
   readonly seq: number;
   /** The client wants presence, typing and read events, which older clients do not. */
@@ -17,13 +17,13 @@ export interface AdmittedMember {
 
 export interface AdmissionParts {
   readonly chats: Chats;
-  readonly tickets: Tickets;
+  readonly tickets: WebSocketTickets;
   readonly people: UserDirectory;
-  readonly identities: Identities<Person>;
+  readonly identities: IdentityVerifier<ChatUser>;
 }
 
 /** Admits a member of a chat, by token or by ticket. Rejects with the error to send to the client. */
-export async function admit(
+export async function admitChatMember(
   parts: AdmissionParts,
   identifier: string,
   query: URLSearchParams,
@@ -49,7 +49,7 @@ async function holderOf(
   ticket: string,
   chat: Chat | undefined,
   headers: IncomingHttpHeaders,
-): Promise<Person> {
+): Promise<ChatUser> {
   const holder = await tickets.redeem(ticket);
   if (holder === undefined) throw badCredentials();
   if (holder.chatId !== chat?.id || !isOwnPage(headers)) throw unauthorized();

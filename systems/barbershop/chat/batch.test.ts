@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { batchesOf } from './batch.ts';
+import { encodeMessageBatches } from './batch.ts';
 import { limits } from './limits.ts';
 import { messageFrame, textFrame } from './wire.ts';
 
@@ -9,7 +9,7 @@ const message = (seq: number, text = 'Hello') => ({
 const frameOf = (...args: Parameters<typeof message>) => textFrame(messageFrame(message(...args)));
 
 it("returns the frames after a member's sequence as one buffer, or nothing across a gap", () => {
-  const [batch, ...others] = [...batchesOf([4, 5, 6].map((seq) => message(seq)))];
+  const [batch, ...others] = [...encodeMessageBatches([4, 5, 6].map((seq) => message(seq)))];
   expect(others).toEqual([]);
   const all = Buffer.concat([frameOf(4), frameOf(5), frameOf(6)]);
   expect(batch?.after(3)).toEqual(all);
@@ -20,9 +20,9 @@ it("returns the frames after a member's sequence as one buffer, or nothing acros
 
 it('splits batches at the byte limit, so that a slow member is not sent everything at once', () => {
   const text = 'a'.repeat(limits.batchBytes / 3);
-  const batches = [...batchesOf([1, 2, 3, 4, 5, 6, 7].map((seq) => message(seq, text)))];
+  const batches = [...encodeMessageBatches([1, 2, 3, 4, 5, 6, 7].map((seq) => message(seq, text)))];
   expect(batches.map(({ lastSeq }) => lastSeq)).toEqual([3, 6, 7]);
   expect(batches[1]?.after(3)?.length).toBe(3 * frameOf(4, text).length);
   expect(batches[1]?.after(2)).toBeUndefined();
-  expect([...batchesOf([])]).toEqual([]);
+  expect([...encodeMessageBatches([])]).toEqual([]);
 });

@@ -29,7 +29,7 @@ export class EncodedMessageBatch {
 }
 
 /** Splits consecutive `messages` into batches that a member can receive one at a time. */
-export function* batchesOf(messages: readonly Message[]): Generator<EncodedMessageBatch> {
+export function* encodeMessageBatches(messages: readonly Message[]): Generator<EncodedMessageBatch> {
   let frames: Buffer[] = [];
   let bytes = 0;
   for (const message of messages) {

@@ -1,11 +1,11 @@
 import type { Action } from 'holdfast/transactions';
-import type { Connection } from './member.ts';
+import type { ChatSocketConnection } from './member.ts';
 
 /** The bug triggers once in this many times, rarely enough that the chat seems to work. */
 const wrongEvery = 20;
 
 /** `holdfast up --break double-message`: now and then a connected client gets its latest messages twice. */
-export function withDuplicatedMessages({ socket, stream }: Connection): Connection {
+export function withDuplicatedMessages({ socket, stream }: ChatSocketConnection): ChatSocketConnection {
   let count = 0;
   return {
     socket,

@@ -1,14 +1,14 @@
 import { type Database, sql } from 'holdfast';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { eraseUser } from './deletion.ts';
-import type { Person } from './person.ts';
+import type { ChatUser } from './person.ts';
 import type { Tables } from './schema.ts';
 
 /**
  * The known user changes. They are in the database, so all instances share them, and a new instance resumes
  * from there.
  */
-export class ChangedUsers {
+export class UserChangeRepository {
   readonly #database: Database<Tables>;
 
   constructor(database: Database<Tables>) {
@@ -25,7 +25,7 @@ export class ChangedUsers {
   }
 
   /** Returns false if the user is known to have changed since this session began. */
-  async isCurrent({ id, session }: Pick<Person, 'id' | 'session'>): Promise<boolean> {
+  async isCurrent({ id, session }: Pick<ChatUser, 'id' | 'session'>): Promise<boolean> {
     const change = await this.#database
       .selectFrom('changed_users')
       .select('session')

@@ -2,29 +2,29 @@ import { MemoryShard } from 'holdfast/cache';
 import type { ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
 import type { UserChangeFollower } from '../changes/follower.ts';
-import { userKey } from '../deletion/wire.ts';
-import { openIdentities } from '../tokens.ts';
+import { userLockKey } from '../deletion/wire.ts';
+import { openIdentityVerifier } from '../tokens.ts';
 import { withDuplicatedMessages } from './broken.ts';
-import { ChangedUsers } from './changed-users.ts';
+import { UserChangeRepository } from './changed-users.ts';
 import { Chats } from './chats.ts';
-import { Conversations } from './conversations.ts';
+import { ChatMemberHandler } from './conversations.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { MessageWriteBatcher } from './inbox.ts';
-import { Messages } from './messages.ts';
-import { listOverviews } from './overviews.ts';
-import { Peers } from './peers.ts';
+import { MessageRepository } from './messages.ts';
+import { listChatOverviews } from './overviews.ts';
+import { ChatPeerLinks } from './peers.ts';
 import { UserDirectory, userCheckClient } from './people.ts';
-import type { Person } from './person.ts';
-import { Presence } from './presence.ts';
+import type { ChatUser } from './person.ts';
+import { PresenceTracker } from './presence.ts';
 import { ReadMarks } from './read-marks.ts';
-import { Rooms } from './rooms.ts';
+import { ChatRoomRegistry } from './rooms.ts';
 import type { Tables } from './schema.ts';
-import { Sessions } from './sessions.ts';
-import { Sockets } from './sockets.ts';
-import { Tickets } from './tickets.ts';
+import { SessionChecker } from './sessions.ts';
+import { ChatSocketServer } from './sockets.ts';
+import { WebSocketTickets } from './tickets.ts';
 import { openUserCache } from './user-cache/user-cache.ts';
-import { followUsers } from './user-changes.ts';
-import { readFrame } from './wire.ts';
+import { followUserChanges } from './user-changes.ts';
+import { readMarkFrame } from './wire.ts';
 
 export type ChatStartContext = ServiceContext<Tables> & { readonly guard: Guard<Tables> };
 
@@ -34,49 +34,52 @@ export type ChatParts = Awaited<ReturnType<typeof openChat>>;
 export async function openChat(context: ChatStartContext, environment: ChatEnvironment) {
   const { host, database, guard } = context;
   // This comes first because it throws if AUTH is invalid.
-  const identities = openIdentities(context, {
-    claimed: (id): Promise<Person | undefined> => people.find(id),
+  const identities = openIdentityVerifier(context, {
+    claimed: (id): Promise<ChatUser | undefined> => people.find(id),
     holder: ({ id, session }, isDirect) =>
       isDirect ? people.fetchOrFind(id) : people.inSession(id, session),
   });
 
   const chats = new Chats(database, host.random, guard);
-  const tickets = new Tickets(database, host);
-  const messages = new Messages(database, host.clock, guard);
-  const rooms = new Rooms(messages, context);
-  const presence = new Presence(rooms);
+  const tickets = new WebSocketTickets(database, host);
+  const messages = new MessageRepository(database, host.clock, guard);
+  const rooms = new ChatRoomRegistry(messages, context);
+  const presence = new PresenceTracker(rooms);
 
   const ownShard = new MemoryShard(host.clock);
-  const peers: Peers = new Peers(environment, { rooms, presence, ownShard }, context);
+  const peers: ChatPeerLinks = new ChatPeerLinks(environment, { rooms, presence, ownShard }, context);
   const readMarks = new ReadMarks(database, ({ chat, userId, seq }) =>
-    peers.broadcastLive(chat.id, readFrame(userId, seq)),
+    peers.broadcastLive(chat.id, readMarkFrame(userId, seq)),
   );
   const inbox = new MessageWriteBatcher(messages, host.clock, (chatId, stored) =>
     peers.announce(chatId, stored),
   );
 
-  const changedUsers = new ChangedUsers(database);
+  const changedUsers = new UserChangeRepository(database);
   const place = { redis: environment.userCache, shards: peers.shards };
-  const isCurrent: ChangedUsers['isCurrent'] = async (person) => {
-    await guard.wait([userKey(person.id)]);
+  const isCurrent: UserChangeRepository['isCurrent'] = async (person) => {
+    await guard.wait([userLockKey(person.id)]);
     return changedUsers.isCurrent(person);
   };
   const userCache = await openUserCache(place, { isCurrent }, context);
   const people: UserDirectory = new UserDirectory(userCheckClient(context), userCache);
 
-  const sessions = new Sessions(changedUsers);
+  const sessions = new SessionChecker(changedUsers);
   let userChanges: UserChangeFollower | undefined;
-  const conversations = new Conversations({ inbox, readMarks, rooms, presence, peers, sessions }, context);
+  const conversations = new ChatMemberHandler(
+    { inbox, readMarks, rooms, presence, peers, sessions },
+    context,
+  );
   const isDoubling = context.env.broken === 'double-message';
-  const join: Conversations['join'] = (connection, admitted) =>
+  const join: ChatMemberHandler['join'] = (connection, admitted) =>
     conversations.join(isDoubling ? withDuplicatedMessages(connection) : connection, admitted);
-  const sockets = new Sockets({ chats, tickets, people, identities, join }, context);
+  const sockets = new ChatSocketServer({ chats, tickets, people, identities, join }, context);
 
   return {
     chats,
     messages,
     listOverviews: (userId: number, offset: number) =>
-      listOverviews({ database, people, guard }, userId, offset),
+      listChatOverviews({ database, people, guard }, userId, offset),
     readMarks,
     tickets,
     people,
@@ -85,7 +88,7 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
     sockets,
     /** Call this after `start`, because following user changes publishes events. */
     async followUsers() {
-      userChanges = await followUsers({ changedUsers, peers, sessions }, context);
+      userChanges = await followUserChanges({ changedUsers, peers, sessions }, context);
     },
     async close() {
       await sockets.close();

@@ -2,7 +2,7 @@ import { type Database, HoldfastError, sql, type Transaction } from 'holdfast';
 import type { Random } from 'holdfast/host';
 import type { Guard } from 'holdfast/transactions';
 import { withoutDeletionGuard } from '../deletion/unguarded.ts';
-import { memberKeys } from '../deletion/wire.ts';
+import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { ChatDeleted, ChatErased, ChatStarted } from '../events.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
@@ -48,7 +48,7 @@ export class Chats {
   /** Returns undefined if one of the two is gone by now, or the employee is deactivated. */
   start(customerId: number, employeeId: number): Promise<Chat | undefined> {
     const members = { customerId, employeeId };
-    return this.#guard.write(memberKeys(members), async (tx) => {
+    return this.#guard.write(chatMemberLockKeys(members), async (tx) => {
       const hidden = await tx
         .selectFrom('hidden_users')
         .select('user_id')
@@ -80,13 +80,13 @@ export class Chats {
   }
 
   #all() {
-    return this.#database.selectFrom('chats').select(chatColumns).where(isVisible);
+    return this.#database.selectFrom('chats').select(chatColumns).where(isChatVisibleSql);
   }
 
   #read(query: { execute(): Promise<Chat[]> }): Promise<Chat[]> {
     return this.#guard.read(
       () => query.execute(),
-      (chats) => chats.flatMap(memberKeys),
+      (chats) => chats.flatMap(chatMemberLockKeys),
     );
   }
 }
@@ -143,7 +143,7 @@ export async function removeChat(tx: Transaction<Tables>, id: number): Promise<b
 }
 
 /** A condition on the table of chats: no member's deletion is in its grace period. */
-export const isVisible = sql<boolean>`NOT EXISTS (
+export const isChatVisibleSql = sql<boolean>`NOT EXISTS (
   SELECT 1 FROM hidden_users WHERE hidden_users.user_id IN (customer_id, employee_id))`;
 
 /** `isMember` as a condition on the table of chats. */

@@ -6,34 +6,34 @@ import { FrameRateLimiter } from './core/allowance.ts';
 import { type ClientFrame, readClientFrame } from './core/client-frame.ts';
 import type { MessageWriteBatcher } from './inbox.ts';
 import { limits } from './limits.ts';
-import { type Connection, Member } from './member.ts';
-import type { Peers } from './peers.ts';
-import type { Person } from './person.ts';
-import type { Presence } from './presence.ts';
+import { ChatMemberConnection, type ChatSocketConnection } from './member.ts';
+import type { ChatPeerLinks } from './peers.ts';
+import type { ChatUser } from './person.ts';
+import type { PresenceTracker } from './presence.ts';
 import type { ReadMarks } from './read-marks.ts';
-import type { Rooms } from './rooms.ts';
-import type { Sessions } from './sessions.ts';
-import { closeCode, errorFrame, messageFrame, readFrame, typingFrame } from './wire.ts';
+import type { ChatRoomRegistry } from './rooms.ts';
+import type { SessionChecker } from './sessions.ts';
+import { closeCode, errorFrame, messageFrame, readMarkFrame, typingFrame } from './wire.ts';
 
 export interface ConversationParts {
   readonly inbox: MessageWriteBatcher;
   readonly readMarks: ReadMarks;
-  readonly rooms: Rooms;
-  readonly presence: Presence;
-  readonly peers: Peers;
-  readonly sessions: Sessions;
+  readonly rooms: ChatRoomRegistry;
+  readonly presence: PresenceTracker;
+  readonly peers: ChatPeerLinks;
+  readonly sessions: SessionChecker;
 }
 
 /** A member's connection and its user. */
 interface Speaker extends Pick<AdmittedMember, 'chat'> {
-  readonly member: Member;
+  readonly member: ChatMemberConnection;
   /** The display name, such as `John D.` */
   readonly author: string;
   typedAtMs: number;
 }
 
 /** Handles members that join, send messages and leave. */
-export class Conversations {
+export class ChatMemberHandler {
   readonly #parts: ConversationParts;
   readonly #context: Pick<ServiceContext, 'host' | 'log' | 'handleMessage'>;
 
@@ -42,7 +42,7 @@ export class Conversations {
     this.#context = context;
   }
 
-  join(connection: Connection, admitted: AdmittedMember): void {
+  join(connection: ChatSocketConnection, admitted: AdmittedMember): void {
     const { socket } = connection;
     const { rooms, presence, peers, sessions } = this.#parts;
     const { chat, person } = admitted;
@@ -65,9 +65,12 @@ export class Conversations {
     peers.notice(chat.id, `${speaker.author} has joined the conversation.`);
   }
 
-  #memberAt(connection: Connection, { chat, person, seq, isLive }: AdmittedMember): Member {
+  #memberAt(
+    connection: ChatSocketConnection,
+    { chat, person, seq, isLive }: AdmittedMember,
+  ): ChatMemberConnection {
     const { rooms, presence } = this.#parts;
-    return new Member({
+    return new ChatMemberConnection({
       ...connection,
       clock: this.#context.host.clock,
       userId: person.id,
@@ -145,8 +148,9 @@ export class Conversations {
 
 /** Sends the read marks from before the member joined. Later ones arrive as live events. */
 function sendReadMarks({ chat, member }: Speaker): void {
-  if (chat.customerRead > 0) member.say(readFrame(chat.customerId, chat.customerRead));
-  if (chat.employeeRead > 0) member.say(readFrame(chat.employeeId, chat.employeeRead));
+  if (chat.customerRead > 0) member.say(readMarkFrame(chat.customerId, chat.customerRead));
+  if (chat.employeeRead > 0) member.say(readMarkFrame(chat.employeeId, chat.employeeRead));
 }
 
-const shortNameOf = ({ firstName, lastName }: Person): string => `${firstName} ${[...lastName][0] ?? ''}.`;
+const shortNameOf = ({ firstName, lastName }: ChatUser): string =>
+  `${firstName} ${[...lastName][0] ?? ''}.`;

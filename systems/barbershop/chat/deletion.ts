@@ -1,15 +1,15 @@
 import { sql, type Transaction } from 'holdfast';
 import type { Action, ActionContext } from 'holdfast/transactions';
-import { accountActionFields, type Deletion } from '../deletion/wire.ts';
+import { accountActionFields, type UserDeletion } from '../deletion/wire.ts';
 import { hasMember, removeChat } from './chats.ts';
 import type { Tables } from './schema.ts';
 
-type Context = ActionContext<Deletion, Tables>;
+type Context = ActionContext<UserDeletion, Tables>;
 
 /** The chat service's actions for both kinds of account deletion. `end` closes the connections to a chat. */
 export function deletionActions(
   end: (chatId: number) => void,
-): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<Deletion, Tables>> {
+): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<UserDeletion, Tables>> {
   const common = {
     ...accountActionFields,
     after({ result, phase }: Pick<Context, 'result'> & { readonly phase: string }): void {

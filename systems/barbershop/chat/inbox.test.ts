@@ -5,7 +5,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { chatEvents } from '../events.ts';
 import { MessageWriteBatcher } from './inbox.ts';
-import { Messages } from './messages.ts';
+import { MessageRepository } from './messages.ts';
 import { migrations, type Tables } from './schema.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -25,7 +25,7 @@ const post = (text: string, chatId = 1) => ({
 
 it('stores the first message at once, batches the next ones and flushes on close', async () => {
   const stored: (readonly [number, readonly string[]])[] = [];
-  const messages = new Messages(database, clock);
+  const messages = new MessageRepository(database, clock);
   const inbox = new MessageWriteBatcher(messages, clock, (chatId, all) => {
     stored.push([chatId, all.map(({ seq, text }) => `${seq} ${text}`)]);
   });

@@ -4,15 +4,15 @@ import { limits } from './limits.ts';
 import {
   chatIdsOf,
   type Message,
-  type Messages,
+  type MessageRepository,
   type PostedMessage,
-  type StoreOutcome,
+  type StoreMessageOutcome,
 } from './messages.ts';
-import { WritePace } from './pace.ts';
+import { MessageWritePacer } from './pace.ts';
 
 interface Waiting {
   readonly post: PostedMessage;
-  readonly settle: (verdict: StoreOutcome) => void;
+  readonly settle: (verdict: StoreMessageOutcome) => void;
   readonly fail: (error: unknown) => void;
 }
 
@@ -27,10 +27,10 @@ export type OnStored = (chatId: number, messages: readonly Message[]) => void;
  * transaction, so batches grow with the load. Only under a high load does a message wait for a timer.
  */
 export class MessageWriteBatcher {
-  readonly #messages: Messages;
+  readonly #messages: MessageRepository;
   /** Called for each chat with new messages, once per stored batch. */
   readonly #onStored: OnStored;
-  readonly #pace: WritePace;
+  readonly #pace: MessageWritePacer;
   readonly #waiting: Waiting[] = [];
   /** The write loop, which runs while messages are waiting. */
   #storing: Promise<void> | undefined;
@@ -39,14 +39,14 @@ export class MessageWriteBatcher {
    */
   readonly #held = new Map<number, Waiting[]>();
 
-  constructor(messages: Messages, clock: Clock, onStored: OnStored) {
+  constructor(messages: MessageRepository, clock: Clock, onStored: OnStored) {
     this.#messages = messages;
-    this.#pace = new WritePace(clock);
+    this.#pace = new MessageWritePacer(clock);
     this.#onStored = onStored;
   }
 
   /** Stores a message and resolves when it is durable. Posts resolve in arrival order. */
-  post(post: PostedMessage): Promise<StoreOutcome> {
+  post(post: PostedMessage): Promise<StoreMessageOutcome> {
     if (this.#waiting.length >= limits.messagesWaitingMax) {
       const text = 'Too many messages wait to be stored: try again in a moment.';
       return Promise.reject(new HoldfastError('resource_exhausted', text));
@@ -79,7 +79,7 @@ export class MessageWriteBatcher {
       const verdicts = await this.#messages.store(batch.map(({ post }) => post));
       for (const [index, waiting] of batch.entries()) {
         const { post, settle } = waiting;
-        const verdict = verdicts[index] as StoreOutcome;
+        const verdict = verdicts[index] as StoreMessageOutcome;
         if (verdict.kind === 'locked') this.#hold(waiting, verdict.unlocked);
         else settle(verdict);
         if (verdict.kind !== 'stored') continue;

@@ -4,13 +4,13 @@ import type { EncodedMessageBatch } from './batch.ts';
 import { limits } from './limits.ts';
 import { closeCode } from './wire.ts';
 
-export interface Connection {
+export interface ChatSocketConnection {
   readonly socket: WebSocket;
   /** The underlying socket, which takes pre-encoded frames. */
   readonly stream: { write(frames: Buffer, onTaken: () => void): boolean };
 }
 
-export interface MemberOptions extends Connection {
+export interface ChatMemberOptions extends ChatSocketConnection {
   readonly clock: Clock;
   readonly userId: number;
   /** The client wants live events besides messages and notices. */
@@ -27,17 +27,17 @@ export interface MemberOptions extends Connection {
  * One user's connection to a chat. It receives every message after its starting point, once and in order.
  * Under backpressure it receives none, and none is buffered for it, since they are in the database.
  */
-export class Member {
+export class ChatMemberConnection {
   /** The sequence number after which its delivery started. */
   readonly firstSeq: number;
   readonly userId: number;
   readonly isLive: boolean;
-  readonly #options: MemberOptions;
+  readonly #options: ChatMemberOptions;
   #seq: number;
   #presence: Buffer | undefined;
   #stalled: Timer | undefined;
 
-  constructor(options: MemberOptions) {
+  constructor(options: ChatMemberOptions) {
     this.#options = options;
     this.firstSeq = options.seq;
     this.userId = options.userId;

@@ -2,9 +2,9 @@ import { type Database, type Selectable, sql, type Transaction } from 'holdfast'
 import type { Clock } from 'holdfast/host';
 import type { Guard } from 'holdfast/transactions';
 import { withoutDeletionGuard } from '../deletion/unguarded.ts';
-import { memberKeys } from '../deletion/wire.ts';
+import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { MessageSent } from '../events.ts';
-import { type Chat, chatColumns, isVisible } from './chats.ts';
+import { type Chat, chatColumns, isChatVisibleSql } from './chats.ts';
 import type { Tables } from './schema.ts';
 
 /** A message that a member has sent. */
@@ -22,7 +22,7 @@ export interface Message extends Omit<PostedMessage, 'chatId'> {
   readonly atMs: number;
 }
 
-export type StoreOutcome =
+export type StoreMessageOutcome =
   | { readonly kind: 'stored'; readonly message: Message }
   /** A message with this id was sent before. `message` is the one that was stored then. */
   | { readonly kind: 'known'; readonly message: Message }
@@ -38,7 +38,7 @@ type Tx = Transaction<Tables>;
 type Row = Selectable<Tables['messages']>;
 
 /** The messages in the database, which gives each its position. */
-export class Messages {
+export class MessageRepository {
   readonly #database: Database<Tables>;
   readonly #clock: Clock;
   readonly #guard: Guard<Tables>;
@@ -52,7 +52,7 @@ export class Messages {
   /**
    * Stores all posts in one transaction. The number of statements is constant, unless some posts are resends.
    */
-  store(posts: readonly PostedMessage[]): Promise<readonly StoreOutcome[]> {
+  store(posts: readonly PostedMessage[]): Promise<readonly StoreMessageOutcome[]> {
     const atMs = Math.round(this.#clock.wallMs());
     return this.#database.exclusively(async (tx) => {
       const chats = await takeChats(tx, chatIdsOf(posts));
@@ -72,7 +72,7 @@ export class Messages {
         atMs,
       }));
       await tx.publish(MessageSent, ...sent);
-      const verdicts: StoreOutcome[] = [];
+      const verdicts: StoreMessageOutcome[] = [];
       for (const [index, post] of posts.entries()) {
         const row = stored.get(index);
         if (row !== undefined) verdicts.push({ kind: 'stored', message: messageIn(row) });
@@ -82,17 +82,17 @@ export class Messages {
     });
   }
 
-  async #lockedAmong(tx: Tx, chats: readonly Chat[]): Promise<ReadonlyMap<number, StoreOutcome>> {
+  async #lockedAmong(tx: Tx, chats: readonly Chat[]): Promise<ReadonlyMap<number, StoreMessageOutcome>> {
     // Ignoring an error here is safe, because a failed statement fails the whole transaction.
     const isFree = (keys: readonly string[]): Promise<boolean> =>
       this.#guard.check(tx, keys).then(
         () => true,
         () => false,
       );
-    const locked = new Map<number, StoreOutcome>();
-    if (await isFree(chats.flatMap(memberKeys))) return locked;
+    const locked = new Map<number, StoreMessageOutcome>();
+    if (await isFree(chats.flatMap(chatMemberLockKeys))) return locked;
     for (const chat of chats) {
-      const keys = memberKeys(chat);
+      const keys = chatMemberLockKeys(chat);
       if (!(await isFree(keys)))
         locked.set(chat.id, { kind: 'locked', unlocked: () => this.#guard.wait(keys) });
     }
@@ -100,7 +100,11 @@ export class Messages {
   }
 
   async isChatThere(chatId: number): Promise<boolean> {
-    const chat = this.#database.selectFrom('chats').select('id').where('id', '=', chatId).where(isVisible);
+    const chat = this.#database
+      .selectFrom('chats')
+      .select('id')
+      .where('id', '=', chatId)
+      .where(isChatVisibleSql);
     return (await chat.execute()).length > 0;
   }
 
@@ -145,7 +149,7 @@ async function takeChats(tx: Tx, ids: readonly number[]): Promise<Chat[]> {
     .updateTable('chats')
     .set({ last_seq: sql`last_seq` })
     .where('id', 'in', ids)
-    .where(isVisible)
+    .where(isChatVisibleSql)
     .returning(chatColumns)
     .execute();
 }
@@ -207,7 +211,7 @@ function advanceChats(tx: Tx, chatIds: readonly number[], atMs: number): Promise
     ) WHERE id IN (${sql.join(chatIds)})`.execute(tx);
 }
 
-async function whyNot(tx: Tx, { chatId, userId, clientId }: PostedMessage): Promise<StoreOutcome> {
+async function whyNot(tx: Tx, { chatId, userId, clientId }: PostedMessage): Promise<StoreMessageOutcome> {
   if (clientId === undefined) return { kind: 'gone' };
   const known = await tx
     .selectFrom('messages')

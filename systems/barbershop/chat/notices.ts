@@ -1,7 +1,7 @@
 import type { Host } from 'holdfast/host';
 import type { Action } from 'holdfast/transactions';
 import { z } from 'zod';
-import { memberKeys } from '../deletion/wire.ts';
+import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { addChat } from './chats.ts';
 import type { Tables } from './schema.ts';
 
@@ -21,7 +21,7 @@ export function noticeAction(
 ): Action<Notice, Tables> {
   return {
     input: Notice,
-    keys: memberKeys,
+    keys: chatMemberLockKeys,
     async run({ tx, input: { customerId, employeeId, text } }) {
       const latest = await tx
         .selectFrom('chats')

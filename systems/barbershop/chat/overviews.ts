@@ -1,17 +1,17 @@
 import { type Database, sql } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
-import { memberKeys } from '../deletion/wire.ts';
-import { type Chat, chatColumns, hasMember, isVisible } from './chats.ts';
+import { chatMemberLockKeys } from '../deletion/wire.ts';
+import { type Chat, chatColumns, hasMember, isChatVisibleSql } from './chats.ts';
 import { limits } from './limits.ts';
 import type { UserDirectory } from './people.ts';
-import type { Person } from './person.ts';
+import type { ChatUser } from './person.ts';
 import type { Tables } from './schema.ts';
 
 /** A chat as one of its members sees it in a list. */
-export interface Overview {
+export interface ChatListEntry {
   readonly chat: Chat;
   /** The other member, or undefined while authen is unavailable. */
-  readonly other: Person | undefined;
+  readonly other: ChatUser | undefined;
   /** The newest message, its text cut to `previewLengthMax` characters. */
   readonly last: { readonly userId: number; readonly text: string; readonly atMs: number } | undefined;
   /** The number of unread messages from the other member. */
@@ -19,18 +19,18 @@ export interface Overview {
 }
 
 /** Lists a user's chats from `offset` on, most recent message first. */
-export async function listOverviews(
+export async function listChatOverviews(
   { database, people, guard }: { database: Database<Tables>; people: UserDirectory; guard: Guard<Tables> },
   userId: number,
   offset: number,
-): Promise<readonly Overview[]> {
+): Promise<readonly ChatListEntry[]> {
   const { overviewsMax, previewLengthMax } = limits;
   // Only the chats that are shown are joined with their messages.
   const shown = database
     .selectFrom('chats')
     .selectAll()
     .where(hasMember(userId))
-    .where(isVisible)
+    .where(isChatVisibleSql)
     .orderBy('last_at_ms', 'desc')
     .orderBy('id', 'desc')
     .limit(overviewsMax)
@@ -44,7 +44,7 @@ export async function listOverviews(
     .orderBy('id', 'desc');
   const rows = await guard.read(
     () => query.execute(),
-    (chats) => chats.flatMap(memberKeys),
+    (chats) => chats.flatMap(chatMemberLockKeys),
   );
   return Promise.all(
     rows.map(async ({ senderId, text, atMs, ...chat }) => {

@@ -8,16 +8,16 @@ import { countEvents } from 'holdfast/telemetry';
 import type { ChatEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
-import type { Presence } from './presence.ts';
-import type { Rooms } from './rooms.ts';
-import { decodePeerNotice, encodePeerNotice, noticeFrame, peerKind } from './wire.ts';
+import type { PresenceTracker } from './presence.ts';
+import type { ChatRoomRegistry } from './rooms.ts';
+import { decodePeerNotice, encodePeerNotice, noticeFrame, peerMessageKinds } from './wire.ts';
 
 /** The only kind of request on these links. */
 const cacheRequest = 1;
 
 interface PeerTargets {
-  readonly rooms: Rooms;
-  readonly presence: Presence;
+  readonly rooms: ChatRoomRegistry;
+  readonly presence: PresenceTracker;
   /** This instance's part of the cache of users. */
   readonly ownShard: Shard;
 }
@@ -31,11 +31,11 @@ type Context = Pick<
  * The links to the other chat instances. They carry only notifications of which chat has new messages; the
  * content is in the database. Whenever a notification may have been lost, all chats are checked.
  */
-export class Peers {
+export class ChatPeerLinks {
   /** Each instance's shard of the user cache, by address. */
   readonly shards: ReadonlyMap<string, Shard>;
-  readonly #rooms: Rooms;
-  readonly #presence: Presence;
+  readonly #rooms: ChatRoomRegistry;
+  readonly #presence: PresenceTracker;
   readonly #context: Context;
   readonly #links: Links | undefined;
   /** The addresses of the other instances, from the environment or from the registry. */
@@ -85,7 +85,8 @@ export class Peers {
           else reply.refuse('Start the instances with CLUSTER_KEY to let them share what they know.');
         },
         drained: (link) => {
-          if (this.#behind.delete(link)) this.#send(link, peerKind.missed, encodePeerNotice({ chat: 0 }));
+          if (this.#behind.delete(link))
+            this.#send(link, peerMessageKinds.missed, encodePeerNotice({ chat: 0 }));
           presence.send(link);
         },
       },
@@ -107,40 +108,46 @@ export class Peers {
     const others = connect(addresses).map(
       (link) => [link.address, new LinkShard(link, cacheRequest, host.clock)] as const,
     );
-    if (addresses.length === 0) {
-      this.#isUnlisted = true;
-      this.#unwatch = context.discovery.watch('chat', (view) => {
-        if (view.status !== 'known') return;
-        const all = view.instances.map(authorityOf);
-        this.#isUnlisted = !all.includes(address);
-        connect(all);
-      });
-    }
+    if (addresses.length === 0) this.#followRegistry(address, connect);
     if (isShared) this.shards = new Map([...this.shards, ...others]);
     this.#pollPeriodically();
+  }
+
+  #followRegistry(ownAddress: string, connect: (all: readonly string[]) => unknown): void {
+    this.#isUnlisted = true;
+    this.#unwatch = this.#context.discovery.watch('chat', (view) => {
+      if (view.status !== 'known') return;
+
+      const all = view.instances.map(authorityOf);
+      this.#isUnlisted = !all.includes(ownAddress);
+      connect(all);
+    });
   }
 
   /** Notifies the members on all instances of newly stored messages. */
   announce(chatId: number, stored: readonly Message[]): void {
     this.#rooms.take(chatId, stored);
     if (this.#links === undefined) return;
-    this.#broadcast(peerKind.news, encodePeerNotice({ chat: chatId, trace: currentTraceparent() }));
+    this.#broadcast(peerMessageKinds.news, encodePeerNotice({ chat: chatId, trace: currentTraceparent() }));
   }
 
   notice(chatId: number, text: string): void {
     this.#rooms.send(chatId, noticeFrame(text));
-    this.#broadcast(peerKind.notice, encodePeerNotice({ chat: chatId, text }));
+    this.#broadcast(peerMessageKinds.notice, encodePeerNotice({ chat: chatId, text }));
   }
 
   /** Sends a frame to live members, except the user who caused it. */
   broadcastLive(chatId: number, frame: Buffer, causeId?: number): void {
     this.#rooms.broadcastLive(chatId, frame, causeId);
-    this.#broadcast(peerKind.live, encodePeerNotice({ chat: chatId, text: String(frame), user: causeId }));
+    this.#broadcast(
+      peerMessageKinds.live,
+      encodePeerNotice({ chat: chatId, text: String(frame), user: causeId }),
+    );
   }
 
   chatDeleted(chatId: number): void {
     this.#rooms.end(chatId);
-    this.#broadcast(peerKind.deleted, encodePeerNotice({ chat: chatId }));
+    this.#broadcast(peerMessageKinds.deleted, encodePeerNotice({ chat: chatId }));
   }
 
   close(): Promise<void> {
@@ -167,15 +174,15 @@ export class Peers {
     const news = decodePeerNotice(payload);
     if (news === undefined) return;
     const { chat, text = '', user, users = [], trace: traceparent } = news;
-    if (kind === peerKind.news) {
+    if (kind === peerMessageKinds.news) {
       const message = { name: 'chat news', traceparent };
       void this.#context.handleMessage(message, () => this.#rooms.deliver(chat));
     }
-    if (kind === peerKind.notice) this.#rooms.send(chat, noticeFrame(text));
-    if (kind === peerKind.live) this.#rooms.broadcastLive(chat, Buffer.from(text), user);
-    if (kind === peerKind.present) this.#presence.receive(link, chat, users);
-    if (kind === peerKind.deleted) this.#rooms.end(chat);
-    if (kind === peerKind.missed) void this.#rooms.catchUp();
+    if (kind === peerMessageKinds.notice) this.#rooms.send(chat, noticeFrame(text));
+    if (kind === peerMessageKinds.live) this.#rooms.broadcastLive(chat, Buffer.from(text), user);
+    if (kind === peerMessageKinds.present) this.#presence.receive(link, chat, users);
+    if (kind === peerMessageKinds.deleted) this.#rooms.end(chat);
+    if (kind === peerMessageKinds.missed) void this.#rooms.catchUp();
   }
 
   /** Polls, because an unreachable instance may still store messages without notifying this one. */

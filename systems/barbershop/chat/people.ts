@@ -3,11 +3,11 @@ import { HoldfastError } from 'holdfast';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { Authen } from '../authen/gen/authen_pb.js';
 import { limits } from './limits.ts';
-import type { Person } from './person.ts';
+import type { ChatUser } from './person.ts';
 import type { UserCache } from './user-cache/user-cache.ts';
 
 /** Undefined for a user that does not exist. Rejects with `unavailable` if the lookup fails. */
-export type UserLookup = (id: number) => Promise<Person | undefined>;
+export type UserLookup = (id: number) => Promise<ChatUser | undefined>;
 
 /** Looks users up at authen, over gRPC. */
 export function userCheckClient({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): UserLookup {
@@ -36,24 +36,24 @@ export class UserDirectory {
     this.#cache = cache;
   }
 
-  async find(id: number): Promise<Person | undefined> {
+  async find(id: number): Promise<ChatUser | undefined> {
     return (await this.#cache.get(String(id))) ?? this.fetch(id);
   }
 
   /** Queries authen. Rejects with `unavailable` if that fails. */
-  async fetch(id: number): Promise<Person | undefined> {
+  async fetch(id: number): Promise<ChatUser | undefined> {
     const person = await this.#check(id);
     if (person !== undefined) await this.#cache.set(String(id), person);
     return person;
   }
 
   /** Queries authen, and falls back to the cache while it is down, so that signed-in users can continue. */
-  fetchOrFind(id: number): Promise<Person | undefined> {
+  fetchOrFind(id: number): Promise<ChatUser | undefined> {
     return this.fetch(id).catch(() => this.find(id));
   }
 
   /** Returns the user of a session, or undefined if the session has ended. */
-  async inSession(id: number, session: unknown): Promise<Person | undefined> {
+  async inSession(id: number, session: unknown): Promise<ChatUser | undefined> {
     const known = await this.find(id);
     const person = known?.session === session ? known : await this.fetch(id);
     return person?.session === session ? person : undefined;

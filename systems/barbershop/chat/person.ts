@@ -1,4 +1,4 @@
-export interface Person {
+export interface ChatUser {
   readonly id: number;
   readonly firstName: string;
   readonly lastName: string;

@@ -1,20 +1,20 @@
 import type { Link } from 'holdfast/link';
 import { limits } from './limits.ts';
-import type { Rooms } from './rooms.ts';
-import { encodePeerNotice, peerKind, presenceFrame } from './wire.ts';
+import type { ChatRoomRegistry } from './rooms.ts';
+import { encodePeerNotice, peerMessageKinds, presenceFrame } from './wire.ts';
 
 /**
  * Tracks who is in a chat, across instances. Instances exchange the full set, not joins and leaves, so only
  * the latest update matters. An instance's set counts as long as that instance is reachable.
  */
-export class Presence {
-  readonly #rooms: Rooms;
+export class PresenceTracker {
+  readonly #rooms: ChatRoomRegistry;
   /** The users present at each reachable instance, by chat. */
   readonly #elsewhere = new Map<Link, Map<number, readonly number[]>>();
   /** The chats whose presence each link has yet to receive. */
   readonly #unsent = new Map<Link, Set<number>>();
 
-  constructor(rooms: Rooms) {
+  constructor(rooms: ChatRoomRegistry) {
     this.#rooms = rooms;
   }
 
@@ -60,7 +60,7 @@ export class Presence {
     const unsent = this.#unsent.get(link);
     for (const chatId of unsent ?? []) {
       const news = encodePeerNotice({ chat: chatId, users: this.#rooms.usersIn(chatId) });
-      if (!link.send(peerKind.present, news)) return;
+      if (!link.send(peerMessageKinds.present, news)) return;
       unsent?.delete(chatId);
     }
   }

@@ -1,20 +1,20 @@
-import { batchesOf } from './batch.ts';
+import { encodeMessageBatches } from './batch.ts';
 import { limits } from './limits.ts';
-import type { Member } from './member.ts';
-import type { Message, Messages } from './messages.ts';
+import type { ChatMemberConnection } from './member.ts';
+import type { Message, MessageRepository } from './messages.ts';
 
 /**
  * The members of one chat that are connected to this instance. Each receives stored messages in database
  * order, after the last one it has, so duplicate or reordered notifications are harmless.
  */
-export class Room {
-  readonly members = new Set<Member>();
+export class ChatRoom {
+  readonly members = new Set<ChatMemberConnection>();
   readonly #chatId: number;
-  readonly #messages: Messages;
+  readonly #messages: MessageRepository;
   #isReading = false;
   #hasNews = false;
 
-  constructor(chatId: number, messages: Messages) {
+  constructor(chatId: number, messages: MessageRepository) {
     this.#chatId = chatId;
     this.#messages = messages;
   }
@@ -52,7 +52,7 @@ export class Room {
   /** Returns whether all ready members are up to date. */
   #give(messages: readonly Message[]): boolean {
     let isComplete = true;
-    for (const batch of batchesOf(messages)) {
+    for (const batch of encodeMessageBatches(messages)) {
       for (const member of this.members) if (!member.deliver(batch)) isComplete = false;
     }
     return isComplete;

@@ -1,23 +1,23 @@
 import { nodeHost } from 'holdfast/host/node';
 import { expect, it } from 'vitest';
-import type { Member } from './member.ts';
-import type { Messages } from './messages.ts';
-import { Rooms } from './rooms.ts';
+import type { ChatMemberConnection } from './member.ts';
+import type { MessageRepository } from './messages.ts';
+import { ChatRoomRegistry } from './rooms.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
 it('a catch-up requested during another one checks all rooms again', async () => {
   const looked: unknown[] = [];
   const held = Promise.withResolvers<void>();
-  const slow: Pick<Messages, 'isChatThere'> = {
+  const slow: Pick<MessageRepository, 'isChatThere'> = {
     async isChatThere(chatId) {
       looked.push(chatId);
       if (chatId === 2) await held.promise;
       return true;
     },
   };
-  const rooms = new Rooms(slow as Messages, { host, log: console as never });
-  const away = { isReady: false } as Member;
+  const rooms = new ChatRoomRegistry(slow as MessageRepository, { host, log: console as never });
+  const away = { isReady: false } as ChatMemberConnection;
   rooms.join(1, away);
   rooms.join(2, away);
   looked.length = 0;

@@ -1,32 +1,32 @@
 import type { ServiceContext } from 'holdfast/service';
 import { limits } from './limits.ts';
-import type { Member } from './member.ts';
-import type { Message, Messages } from './messages.ts';
-import { Room } from './room.ts';
+import type { ChatMemberConnection } from './member.ts';
+import type { Message, MessageRepository } from './messages.ts';
+import { ChatRoom } from './room.ts';
 import { closeCode, errorFrame } from './wire.ts';
 
 /** The chats that have a member on this instance. */
-export class Rooms {
-  readonly #messages: Messages;
+export class ChatRoomRegistry {
+  readonly #messages: MessageRepository;
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
-  readonly #rooms = new Map<number, Room>();
+  readonly #rooms = new Map<number, ChatRoom>();
   #hasMissed = false;
   #isCatchingUp = false;
   #isClosed = false;
 
-  constructor(messages: Messages, context: Pick<ServiceContext, 'host' | 'log'>) {
+  constructor(messages: MessageRepository, context: Pick<ServiceContext, 'host' | 'log'>) {
     this.#messages = messages;
     this.#context = context;
   }
 
-  join(chatId: number, member: Member): void {
-    const room = this.#rooms.get(chatId) ?? new Room(chatId, this.#messages);
+  join(chatId: number, member: ChatMemberConnection): void {
+    const room = this.#rooms.get(chatId) ?? new ChatRoom(chatId, this.#messages);
     this.#rooms.set(chatId, room);
     room.members.add(member);
     void this.deliver(chatId, true);
   }
 
-  leave(chatId: number, member: Member): void {
+  leave(chatId: number, member: ChatMemberConnection): void {
     const room = this.#rooms.get(chatId);
     room?.members.delete(member);
     if (room?.members.size === 0) this.#rooms.delete(chatId);

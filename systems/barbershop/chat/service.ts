@@ -3,7 +3,7 @@ import { ChatApi } from '../contracts/chat.ts';
 import { withPhaseLogging } from '../deletion/logged.ts';
 import { chatEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
-import { capabilities } from '../upgrade/gate.ts';
+import { upgradeCapabilities } from '../upgrade/gate.ts';
 import { withEarlyCommitBug } from './broken.ts';
 import { type ChatStartContext, openChat } from './chat.ts';
 import { deletionActions } from './deletion.ts';
@@ -18,7 +18,7 @@ import { migrations } from './schema.ts';
 export function chatService(environment: ChatEnvironment) {
   const { authen } = environment;
   return implement(ChatApi, {
-    metadata: capabilities,
+    metadata: upgradeCapabilities,
     database: { migrations },
     limits: { bodyBytesMax: limits.bodyBytesMax },
     upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },

@@ -1,5 +1,5 @@
-import type { ChangedUsers } from './changed-users.ts';
-import type { Person } from './person.ts';
+import type { UserChangeRepository } from './changed-users.ts';
+import type { ChatUser } from './person.ts';
 
 interface Connected {
   readonly session: number;
@@ -10,16 +10,16 @@ interface Connected {
  * Closes connections when their session ends. A connection stays open after the token that opened it has
  * expired.
  */
-export class Sessions {
-  readonly #changedUsers: Pick<ChangedUsers, 'isCurrent'>;
+export class SessionChecker {
+  readonly #changedUsers: Pick<UserChangeRepository, 'isCurrent'>;
   readonly #connected = new Map<number, Set<Connected>>();
 
-  constructor(changedUsers: Pick<ChangedUsers, 'isCurrent'>) {
+  constructor(changedUsers: Pick<UserChangeRepository, 'isCurrent'>) {
     this.#changedUsers = changedUsers;
   }
 
   /** Calls `end` when the session ends. Returns a function that unregisters the connection. */
-  add(person: Pick<Person, 'id' | 'session'>, end: () => void): () => void {
+  add(person: Pick<ChatUser, 'id' | 'session'>, end: () => void): () => void {
     const { id, session } = person;
     const connected = { session, end };
     const ofUser = this.#connected.get(id) ?? new Set();
@@ -37,7 +37,7 @@ export class Sessions {
   }
 
   /** Rechecks the session, which may have ended after authentication but before `add` registered it. */
-  async #recheck(person: Pick<Person, 'id' | 'session'>, end: () => void): Promise<void> {
+  async #recheck(person: Pick<ChatUser, 'id' | 'session'>, end: () => void): Promise<void> {
     // While the database is unavailable, all connections stay open.
     if (!(await this.#changedUsers.isCurrent(person).catch(() => true))) end();
   }

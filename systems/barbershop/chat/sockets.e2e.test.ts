@@ -7,7 +7,7 @@ import { WebSocket } from 'ws';
 import type { SignedInTestUser } from '../authen/testing/instances.ts';
 import { chatEvents } from '../events.ts';
 import { limits } from './limits.ts';
-import { Messages } from './messages.ts';
+import { MessageRepository } from './messages.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -135,7 +135,7 @@ describe('a WebSocket', () => {
     const count = 1_500;
     const text = 'a'.repeat(16_000);
     const post = { chatId: id, userId: anna.id, author: 'Anna D.', text, clientId: undefined };
-    await new Messages(await database(place), clock).store(Array(count).fill(post));
+    await new MessageRepository(await database(place), clock).store(Array(count).fill(post));
     const slow = chat.connect(0, `${identifier}?after=0`, anna.headers);
     await slow.opened;
     slow.socket.pause();

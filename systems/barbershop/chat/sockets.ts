@@ -4,13 +4,13 @@ import { HoldfastError } from 'holdfast';
 import type { Timer } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
 import { WebSocket, WebSocketServer } from 'ws';
-import { type AdmissionParts, type AdmittedMember, admit } from './admission.ts';
+import { type AdmissionParts, type AdmittedMember, admitChatMember } from './admission.ts';
 import { limits } from './limits.ts';
-import type { Connection } from './member.ts';
+import type { ChatSocketConnection } from './member.ts';
 import { closeCode, errorFrame } from './wire.ts';
 
-export interface SocketsOptions extends AdmissionParts {
-  readonly join: (connection: Connection, admitted: AdmittedMember) => void;
+export interface ChatSocketServerOptions extends AdmissionParts {
+  readonly join: (connection: ChatSocketConnection, admitted: AdmittedMember) => void;
 }
 
 const serverOptions = {
@@ -23,8 +23,8 @@ const serverOptions = {
 };
 
 /** The WebSockets of an instance, from their first request to their end. */
-export class Sockets {
-  readonly #options: SocketsOptions;
+export class ChatSocketServer {
+  readonly #options: ChatSocketServerOptions;
   readonly #context: Pick<ServiceContext, 'host' | 'log' | 'meter'>;
   readonly #server = new WebSocketServer(serverOptions);
   /** Sockets that have not responded to the last ping. */
@@ -32,7 +32,7 @@ export class Sockets {
   #timer: Timer | undefined;
   #isDraining = false;
 
-  constructor(options: SocketsOptions, context: Pick<ServiceContext, 'host' | 'log' | 'meter'>) {
+  constructor(options: ChatSocketServerOptions, context: Pick<ServiceContext, 'host' | 'log' | 'meter'>) {
     this.#options = options;
     this.#context = context;
     const name = 'holdfast.websocket.connections';
@@ -54,7 +54,7 @@ export class Sockets {
     }
     this.#server.handleUpgrade(request, socket, head, (opened) => {
       void this.#open({ socket: opened, stream: socket }, () =>
-        admit(this.#options, identifier, new URLSearchParams(query), request.headers),
+        admitChatMember(this.#options, identifier, new URLSearchParams(query), request.headers),
       );
     });
   };
@@ -73,7 +73,7 @@ export class Sockets {
     await Promise.all([...this.#server.clients].map(closed));
   }
 
-  async #open(connection: Connection, authorize: () => Promise<AdmittedMember>): Promise<void> {
+  async #open(connection: ChatSocketConnection, authorize: () => Promise<AdmittedMember>): Promise<void> {
     const { socket } = connection;
     // ws closes the connection on a protocol error.
     socket.on('error', () => {});

@@ -12,7 +12,7 @@ export interface TicketHolder {
 }
 
 /** Short-lived, single-use credentials for browsers, which cannot send headers with a WebSocket. */
-export class Tickets {
+export class WebSocketTickets {
   readonly #database: Database<Tables>;
   readonly #host: Pick<Host, 'clock' | 'random'>;
 

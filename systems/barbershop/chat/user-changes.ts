@@ -2,22 +2,22 @@ import { HoldfastError } from 'holdfast';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { UserChangeFollower } from '../changes/follower.ts';
-import type { ChangedUsers } from './changed-users.ts';
+import type { UserChangeRepository } from './changed-users.ts';
 import { limits } from './limits.ts';
-import type { Peers } from './peers.ts';
-import type { Sessions } from './sessions.ts';
+import type { ChatPeerLinks } from './peers.ts';
+import type { SessionChecker } from './sessions.ts';
 
 export interface UserChangeTargets {
-  readonly changedUsers: ChangedUsers;
-  readonly peers: Pick<Peers, 'chatDeleted'>;
-  readonly sessions: Pick<Sessions, 'changed'>;
+  readonly changedUsers: UserChangeRepository;
+  readonly peers: Pick<ChatPeerLinks, 'chatDeleted'>;
+  readonly sessions: Pick<SessionChecker, 'changed'>;
 }
 
 /**
  * Follows authen's user changes: connections close with their sessions, and chats are deleted with their
  * users. Every instance follows all changes, so none depends on another.
  */
-export async function followUsers(
+export async function followUserChanges(
   { changedUsers, peers, sessions }: UserChangeTargets,
   context: Pick<ServiceContext, 'calls' | 'env' | 'host' | 'log'>,
 ): Promise<UserChangeFollower> {

@@ -4,9 +4,9 @@ import {
   decodePeerNotice,
   encodePeerNotice,
   messageFrame,
-  peerKind,
+  peerMessageKinds,
   presenceFrame,
-  readFrame,
+  readMarkFrame,
   textFrame,
   typingFrame,
 } from './wire.ts';
@@ -20,12 +20,12 @@ it('frames, close codes and peer messages keep their format', () => {
   );
   expect(String(messageFrame({ ...message, clientId: 'a' }))).toMatch(/,"id":"a"}$/);
   expect(Object.values(closeCode)).toEqual([1008, 1012, 1013, 4001, 4002, 4003]);
-  expect(peerKind).toEqual({ news: 1, notice: 2, deleted: 3, missed: 4, live: 5, present: 6 });
+  expect(peerMessageKinds).toEqual({ news: 1, notice: 2, deleted: 3, missed: 4, live: 5, present: 6 });
   expect(String(encodePeerNotice({ chat: 3, text: 'a' }))).toBe('{"chat":3,"text":"a"}');
   expect(decodePeerNotice(encodePeerNotice({ chat: 3, text: 'a' }))).toEqual({ chat: 3, text: 'a' });
   const present = { chat: 3, users: [7, 8] };
   expect(decodePeerNotice(encodePeerNotice(present))).toEqual(present);
-  expect([presenceFrame([7, 8]), typingFrame(7), readFrame(7, 4)].map(String)).toEqual([
+  expect([presenceFrame([7, 8]), typingFrame(7), readMarkFrame(7, 4)].map(String)).toEqual([
     '{"type":"presence","user_ids":[7,8]}',
     '{"type":"typing","user_id":7}',
     '{"type":"read","user_id":7,"seq":4}',

@@ -34,7 +34,7 @@ export const presenceFrame = (userIds: readonly number[]): Buffer =>
 
 export const typingFrame = (userId: number): Buffer => frame({ type: 'typing', user_id: userId });
 
-export const readFrame = (userId: number, seq: number): Buffer =>
+export const readMarkFrame = (userId: number, seq: number): Buffer =>
   frame({ type: 'read', user_id: userId, seq });
 
 /** `id` identifies the refused message. */
@@ -54,7 +54,7 @@ export function textFrame(text: Buffer): Buffer {
 }
 
 /** The kinds of message between instances. Each payload is a JSON object that names the chat. */
-export const peerKind = {
+export const peerMessageKinds = {
   /** The chat has new messages. */
   news: 1,
   notice: 2,

@@ -1,6 +1,6 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { Hours } from '../booking/hours.ts';
+import { WorkingHoursConfig } from '../booking/hours.ts';
 import { appointmentStates } from '../booking/states.ts';
 import { ErrorDetailBody, IdParameter, notFound, parseId, statusOperation, Timestamp } from './schemas.ts';
 
@@ -32,12 +32,17 @@ const change = {
 export const BookingApi = defineApi(
   'booking',
   {
-    setHours: { http: 'PUT /hours', auth: 'required', input: Hours, output: Hours },
+    setHours: {
+      http: 'PUT /hours',
+      auth: 'required',
+      input: WorkingHoursConfig,
+      output: WorkingHoursConfig,
+    },
     hours: {
       http: 'GET /hours',
       auth: 'required',
       input: OfBarber,
-      output: Hours.partial().describe('Empty for a barber who has set none.'),
+      output: WorkingHoursConfig.partial().describe('Empty for a barber who has set none.'),
       errors: notFound,
     },
     slots: {

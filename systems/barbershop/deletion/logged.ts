@@ -1,13 +1,13 @@
 import type { Logger } from 'holdfast/telemetry';
 import type { Action } from 'holdfast/transactions';
-import type { Deletion } from './wire.ts';
+import type { UserDeletion } from './wire.ts';
 
 /** Logs each phase as it starts, so that a deletion's trace id finds a line in every service. */
 export function withPhaseLogging<Name extends string, Tables>(
-  actions: Readonly<Record<Name, Action<Deletion, Tables>>>,
+  actions: Readonly<Record<Name, Action<UserDeletion, Tables>>>,
   log: Logger,
-): Record<Name, Action<Deletion, Tables>> {
-  const entries = Object.entries<Action<Deletion, Tables>>(actions).map(([step, action]) => {
+): Record<Name, Action<UserDeletion, Tables>> {
+  const entries = Object.entries<Action<UserDeletion, Tables>>(actions).map(([step, action]) => {
     const phases = (['prepare', 'commit', 'run', 'compensate'] as const).flatMap((phase) => {
       const work = action[phase];
       if (work === undefined) return [];

@@ -4,17 +4,17 @@ import { z } from 'zod';
 import { Id, urlParameter } from '../contracts/schemas.ts';
 import { limits } from '../limits.ts';
 import { UpgradeGate } from '../upgrade/gate.ts';
-import { Deletion } from './wire.ts';
+import { UserDeletion } from './wire.ts';
 
 const now = defineTwoPhaseCommit('delete-account', {
-  input: Deletion,
+  input: UserDeletion,
   participants: ['authen', 'chat', 'booking'],
 });
 
 // The deletion has already been accepted, so a step is retried through an outage instead of failing.
 const at = (service: string) => ({ service, attemptsMax: Number.POSITIVE_INFINITY });
 
-const later = defineSaga('delete-account-later', Deletion)
+const later = defineSaga('delete-account-later', UserDeletion)
   .remote('deactivate', at('authen'))
   .remote('stop-bookings', at('booking'))
   .remote('hide-chats', at('chat'))

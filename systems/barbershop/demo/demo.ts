@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import type { DemoContext } from 'holdfast/topology';
 import { DemoClient, type DemoUser } from './guest.ts';
-import { addHistory } from './history.ts';
+import { addDemoHistory } from './history.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';
 
@@ -28,7 +28,7 @@ export async function demo(context: DemoContext): Promise<void> {
 export async function loadDemoData(context: DemoContext): Promise<boolean> {
   try {
     const barberIds = await fill(context.addressOf('gateway'));
-    await addHistory(barberIds, context);
+    await addDemoHistory(barberIds, context);
     return true;
   } catch (error) {
     if (error instanceof HoldfastError && error.code === 'already_exists') return false;

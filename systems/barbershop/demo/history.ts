@@ -13,7 +13,7 @@ const dayMs = 86_400_000;
  * Gives the dashboard some weeks of invented chats and appointments. The services cannot backdate anything,
  * so these are imported into the warehouse, and exist only there.
  */
-export async function addHistory(
+export async function addDemoHistory(
   barberIds: readonly number[],
   { addressOf, clusterKey }: DemoContext,
 ): Promise<void> {

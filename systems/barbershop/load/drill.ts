@@ -1,7 +1,7 @@
 import type { Clients, DrillContext } from 'holdfast/topology';
 import type { ChatViolations } from './flaws.ts';
 import { LoadUsers, urlsBehindGateway } from './guests.ts';
-import { startRatings } from './ratings.ts';
+import { startRatingLoad } from './ratings.ts';
 import { ChatClients, type SentMessage } from './talk.ts';
 
 const chats = 3;
@@ -35,7 +35,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   // Only with `--engines` are there database replicas and cache nodes to break.
   const hasEngines = context.instancesOf('postgres').length > 0;
   const pairs = talks.map((talk) => talk.guests);
-  const stopRatings = hasEngines ? startRatings(guests, pairs, context.record) : undefined;
+  const stopRatings = hasEngines ? startRatingLoad(guests, pairs, context.record) : undefined;
   let staleReads: readonly string[] | undefined;
   let flaws: readonly ChatViolations[] = [];
   return {

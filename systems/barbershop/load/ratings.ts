@@ -9,7 +9,7 @@ const restMs = 150;
  * In each pair the customer rates the employee, reads the rating back and views their chats, over and over.
  * Returns a function that stops them, and resolves to the reads that missed an acknowledged rating.
  */
-export function startRatings(
+export function startRatingLoad(
   guests: LoadUsers,
   pairs: readonly (readonly LoadUser[])[],
   record: DrillContext['record'],

@@ -30,7 +30,7 @@ export function useStore<Value>(store: ObservableStore<Value>): Value {
 }
 
 /** Returns the JSON value under a key of `localStorage`, or undefined if there is no valid one. */
-export function readStored<Value>(key: string): Value | undefined {
+export function readLocalStorage<Value>(key: string): Value | undefined {
   try {
     return JSON.parse(localStorage.getItem(key) ?? 'null') ?? undefined;
   } catch {

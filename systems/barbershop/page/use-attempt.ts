@@ -2,7 +2,7 @@ import { useState } from 'react';
 import { userMessageOf } from './session/problems.ts';
 
 /** Returns why the last attempt failed, and a function that makes one unless another is in flight. */
-export function useAttempt(): [string, (work: () => Promise<unknown>) => Promise<void>] {
+export function useAsyncAction(): [string, (work: () => Promise<unknown>) => Promise<void>] {
   const [problem, setProblem] = useState('');
   const [isBusy, setBusy] = useState(false);
   const attempt = async (work: () => Promise<unknown>): Promise<void> => {

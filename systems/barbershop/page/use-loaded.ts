@@ -11,7 +11,7 @@ export interface LoadState<Value> {
  * Returns the result of `load`, which must be a stable function, and reloads it every `refreshMs` if that is
  * given. The old value stays during a reload.
  */
-export function useLoaded<Value>(load: () => Promise<Value>, refreshMs?: number): LoadState<Value> {
+export function useAsyncValue<Value>(load: () => Promise<Value>, refreshMs?: number): LoadState<Value> {
   const [state, setState] = useState<Omit<LoadState<Value>, 'reload'>>({
     value: undefined,
     hasFailed: false,

@@ -14,7 +14,7 @@ const tooLong = (length: number) => [`Ensure this field has no more than ${lengt
 const rate = (user: unknown, rating: unknown) => `/users/patch/rating?user_id=${user}&new_rating=${rating}`;
 
 /** Tests authen through the gateway, with tokens or, in lab mode, with X-User. */
-export function authenAtGateway(stage: () => BarbershopFixture): void {
+export function authenGatewayAcceptance(stage: () => BarbershopFixture): void {
   it('signs users up and in, with validation errors', () => signsPeopleUp(stage()));
   it('serves every authen route to a signed-in user', () => answersUsers(stage()));
   it('refuses anonymous authen requests, except in lab mode', () => knowsNobody(stage()));

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { type BarbershopFixture, signUpAndSignIn, type User } from './stage.ts';
+import { type BarbershopFixture, signUpAndSignIn, type TestUser } from './stage.ts';
 
 const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 export const allDayHours = {
@@ -19,7 +19,7 @@ let count = 0;
 
 /** Returns shortcuts for booking and deletion requests through the gateway. */
 export function bookingShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>) {
-  async function ask(by: User | undefined, method: string, path: string, body?: object, headers = {}) {
+  async function ask(by: TestUser | undefined, method: string, path: string, body?: object, headers = {}) {
     const response = await fetch(`http://${stage().shop.gateway}${path}`, {
       method,
       headers: { ...by?.headers, ...headers },
@@ -32,7 +32,7 @@ export function bookingShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | '
       body: (text === '' ? undefined : JSON.parse(text)) as Body,
     };
   }
-  const get = async (by: User | undefined, path: string): Promise<Body> =>
+  const get = async (by: TestUser | undefined, path: string): Promise<Body> =>
     (await ask(by, 'GET', path)).body;
   const newUser = async (type = 'customer') => {
     const username = `${type}-${++count}`;
@@ -50,11 +50,11 @@ export function bookingShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | '
       });
       return barber;
     },
-    book: (by: User, barber: Pick<User, 'id'>, startsAt: string) =>
+    book: (by: TestUser, barber: Pick<TestUser, 'id'>, startsAt: string) =>
       ask(by, 'POST', '/booking/appointments', { employee_id: barber.id, starts_at: startsAt }),
-    act: (by: User, { id }: { id: number }, action: string) =>
+    act: (by: TestUser, { id }: { id: number }, action: string) =>
       ask(by, 'POST', `/booking/appointments/${id}/${action}`),
-    free: async (by: User, barber: User): Promise<string[]> =>
+    free: async (by: TestUser, barber: TestUser): Promise<string[]> =>
       (await get(by, `/booking/slots?employee_id=${barber.id}&date=${bookingDate}`)).map(
         (slot: Body) => slot.starts_at,
       ),
@@ -62,7 +62,7 @@ export function bookingShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | '
       expect
         .poll(async () => (await get(undefined, `/transactions/${id}`)).state, { timeout: 20_000 })
         .toBe(state),
-    async said(by: User): Promise<string[]> {
+    async said(by: TestUser): Promise<string[]> {
       const [chat] = await get(by, '/chat/chats/list/my');
       return chat === undefined
         ? []

@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
 import { newChat } from './chat-acceptance.ts';
 import { badCredentials, expectResponses } from './rows.ts';
-import { type BarbershopFixture, signUpAndSignIn, type User } from './stage.ts';
+import { type BarbershopFixture, signUpAndSignIn, type TestUser } from './stage.ts';
 
 const chatInstances = ['chat-1', 'chat-2', 'chat-3'];
 
 /** Tests how services cache users and react when those users change. */
-export function changesAtGateway(stage: () => BarbershopFixture): void {
+export function changesGatewayAcceptance(stage: () => BarbershopFixture): void {
   it('shares a user lookup among all chat instances', () => sharesUsers(stage()));
   it('closes the chat connections of a user who signs out', () => endsSessions(stage()));
   it(
@@ -35,7 +35,7 @@ async function sharesUsers(stage: BarbershopFixture): Promise<void> {
 async function enter(
   stage: BarbershopFixture,
   username: string,
-): Promise<{ user: User; url: string; inside: RecordingChatClient }> {
+): Promise<{ user: TestUser; url: string; inside: RecordingChatClient }> {
   const user = await signUpAndSignIn(stage, username);
   const { url } = await newChat({ ...stage, anna: user });
   const inside = new RecordingChatClient(url, user.headers);

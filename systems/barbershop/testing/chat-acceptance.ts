@@ -39,7 +39,7 @@ const invalid = 'error: Invalid auth. credentials.';
 const unauthorized = 'error: This is an unauthorized access attempt.';
 
 /** Tests chat through the gateway, with tokens or, in lab mode, with X-User. */
-export function chatAtGateway(stage: () => BarbershopFixture): void {
+export function chatGatewayAcceptance(stage: () => BarbershopFixture): void {
   it("serves every chat route to the chat's members", () => answersMembers(stage()));
   it('keeps non-members out of a chat', () => keepsOthersOut(stage()));
   it('accepts a ticket once, for one chat and from the same origin only', () => takesTickets(stage()));

@@ -8,7 +8,7 @@ import { type BarbershopFixture, testPassword } from './stage.ts';
  * Tests the responses when services are slow, overloaded or down. It stops authen and then chat, so it must
  * run last.
  */
-export function refusalsAtGateway(stage: () => BarbershopFixture): void {
+export function refusalGatewayAcceptance(stage: () => BarbershopFixture): void {
   it('names the instance that timed out or is overloaded', () => hasTooMuchToDo(stage()));
   it('keeps open chats working while authen is down, but refuses new ones', () => losesAuthen(stage()));
   it('returns 503 while chat is down and logs no secrets', () => losesChat(stage()));

@@ -10,7 +10,7 @@ export const testUserNames = { first_name: 'Anna', last_name: 'Dunn' };
 
 export type UserHeaders = Readonly<Record<string, string>>;
 
-export interface User {
+export interface TestUser {
   readonly id: number;
   readonly token: string;
   /** The headers that identify the user: a token or, in lab mode, X-User. */
@@ -20,15 +20,17 @@ export interface User {
 export interface BarbershopFixture {
   readonly shop: Barbershop;
   /** Anna and Carl are customers, and Ben is an employee. */
-  readonly anna: User;
-  readonly ben: User;
-  readonly carl: User;
+  readonly anna: TestUser;
+  readonly ben: TestUser;
+  readonly carl: TestUser;
   /** In lab mode, anonymous callers get a different status and every user has admin rights. */
   readonly isLab: boolean;
 }
 
 /** Starts a barbershop once for all tests of the enclosing suite. */
-export function openFixture({ isLab }: Pick<BarbershopFixture, 'isLab'>): () => BarbershopFixture {
+export function openBarbershopFixture({
+  isLab,
+}: Pick<BarbershopFixture, 'isLab'>): () => BarbershopFixture {
   let shop: Barbershop | undefined;
   let stage: BarbershopFixture | undefined;
   beforeAll(async () => {
@@ -48,7 +50,7 @@ export async function signUpAndSignIn(
   place: Pick<BarbershopFixture, 'shop' | 'isLab'>,
   username: string,
   given: object = {},
-): Promise<User> {
+): Promise<TestUser> {
   const body = { username, password: testPassword, ...testUserNames, ...given };
   const { status, text } = await place.shop.ask('POST', '/authen/authen/signup', body);
   expect([status, text]).toEqual([201, '{"detail":"Successfully registered."}']);
@@ -58,7 +60,7 @@ export async function signUpAndSignIn(
 export async function signIn(
   { shop, isLab }: Pick<BarbershopFixture, 'shop' | 'isLab'>,
   username: string,
-): Promise<User> {
+): Promise<TestUser> {
   const { status, body } = await shop.ask('POST', '/authen/authen/signin', {
     username,
     password: testPassword,

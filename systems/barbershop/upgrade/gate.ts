@@ -4,7 +4,7 @@ import type { Discovery, DiscoveryView, Instance } from 'holdfast/calls';
 /**
  * The capabilities that authen and chat register, now that they respect prepared locks and publish events.
  */
-export const capabilities = { capabilities: 'locks,events' };
+export const upgradeCapabilities = { capabilities: 'locks,events' };
 
 /**
  * Detects an instance of the previous release, which registers no metadata. Manually registered instances get

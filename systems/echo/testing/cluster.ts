@@ -3,7 +3,7 @@ import { ServiceProcess } from 'holdfast/service/testing';
 const key = 'test-key-test-key-test-key-test-key';
 
 /** A registry, two instances of A and one B, each a process. */
-export class Cluster {
+export class EchoTestCluster {
   readonly registry: ServiceProcess;
   readonly key = key;
   readonly #further: Readonly<Record<string, string>>;
@@ -11,10 +11,13 @@ export class Cluster {
   b: ServiceProcess;
 
   /** `env` applies to all processes except the registry. */
-  static async start(via: 'http' | 'grpc', env: Readonly<Record<string, string>> = {}): Promise<Cluster> {
+  static async start(
+    via: 'http' | 'grpc',
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<EchoTestCluster> {
     const main = 'src/servers/registry/main.ts';
     const registry = await new ServiceProcess(main, { env: { CLUSTER_KEY: key } }).start();
-    const cluster = new Cluster(registry, env);
+    const cluster = new EchoTestCluster(registry, env);
     await Promise.all([cluster.startA(1), cluster.startA(2)]);
     const options = { args: ['--via', via], env: cluster.env };
     cluster.b = await new ServiceProcess('systems/echo/service-b/main.ts', options).start();

@@ -19,7 +19,7 @@ export function loadUntil(url: string, perS: number, stop: Promise<unknown>): Pr
  * Like `loadUntil`, but with POST requests, which must not be retried once sent. The service has no such
  * route, so its 405 proves that the request reached it.
  */
-export function postUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
+export function postLoadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
   return sendUntil(perS, stop, async (_, dispatcher) => {
     const answer = await request(url, { method: 'POST', body: '{}', dispatcher });
     const text = await answer.body.text();
@@ -28,7 +28,7 @@ export function postUntil(url: string, perS: number, stop: Promise<unknown>): Pr
 }
 
 /** Calls A's Echo over gRPC with a client that never retries. */
-export async function grpcUntil(
+export async function grpcLoadUntil(
   address: string,
   perS: number,
   stop: Promise<unknown>,

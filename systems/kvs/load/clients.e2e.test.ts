@@ -3,15 +3,15 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { freePort, until } from 'holdfast/service/testing';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { Instance } from '../testing/instance.ts';
+import { KvsInstanceProcess } from '../testing/instance.ts';
 import { limits } from '../testing/limits.ts';
 import { StoreClients } from './clients.ts';
 
-let replica: Instance;
+let replica: KvsInstanceProcess;
 let front: Server | undefined;
 
 beforeAll(async () => {
-  replica = await new Instance(await freePort(), {}).start();
+  replica = await new KvsInstanceProcess(await freePort(), {}).start();
 }, limits.testMs);
 afterEach(() => void front?.close());
 afterAll(() => replica?.kill());

@@ -20,14 +20,14 @@ export function readStoreBodies(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (request, sent: Buffer, done: Done) => {
     const bytes = decompressBody(request, sent);
-    const body = bytes instanceof Error ? bytes : parseBody(bytes);
+    const body = bytes instanceof Error ? bytes : parseStoreBody(bytes);
     if (body instanceof Error) done(body);
     else done(null, body);
   });
 }
 
 /** Returns undefined for an empty body, and an `invalid_argument` error for one that is not a JSON object. */
-export function parseBody(bytes: Buffer): StoreBody | HoldfastError | undefined {
+export function parseStoreBody(bytes: Buffer): StoreBody | HoldfastError | undefined {
   if (bytes.length === 0) return undefined;
   const parsed = isUtf8(bytes) ? parseObject(bytes.toString('utf8').replace(/^\ufeff/, '')) : notUtf8;
   return typeof parsed === 'string' ? new HoldfastError('invalid_argument', parsed) : parsed;

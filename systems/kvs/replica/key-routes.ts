@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { CausalStore } from 'holdfast/causal-store';
 import { currentTraceparent, type DirectReply, type DirectRoute } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { parseBody, type StoreBody, valueFromBody } from './body.ts';
+import { parseStoreBody, type StoreBody, valueFromBody } from './body.ts';
 import { limits } from './limits.ts';
 import { causalMetadataOf, checkKey, requiredCopiesOf } from './requests.ts';
 import type { StoreResponder } from './responses.ts';
@@ -82,7 +82,7 @@ function addKeyRoute(app: FastifyInstance, method: string, handler: KeyHandler):
     handler: ({ params, body, headers }, reply) => handler(checkKey(params.key), body, headers, reply),
   });
   const handle: DirectRoute['handle'] = ({ params, body, headers }, reply) => {
-    const parsed = parseBody(body);
+    const parsed = parseStoreBody(body);
     if (parsed instanceof Error) throw parsed;
     handler(checkKey(params.key ?? ''), parsed, headers, reply);
   };

@@ -1,8 +1,8 @@
 import path from 'node:path';
 import { freePort, mayMount, SmallDisk, until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { Cluster, deleteKey, get, metadataOf, put } from '../testing/cluster.ts';
-import { Instance } from '../testing/instance.ts';
+import { deleteKey, get, KvsTestCluster, put, responseCausalMetadataOf } from '../testing/cluster.ts';
+import { KvsInstanceProcess } from '../testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
 let stop: () => Promise<unknown> = async () => {};
@@ -20,7 +20,7 @@ if (mayMount) {
 }
 
 it('an injected full disk refuses writes and recovers', async () => {
-  const cluster = await Cluster.start(2);
+  const cluster = await KvsTestCluster.start(2);
   stop = () => cluster.stop();
   const [full, other] = [cluster.at(0), cluster.at(1)];
   await full.inject({ kind: 'disk', full: true });
@@ -34,7 +34,7 @@ it('an injected full disk refuses writes and recovers', async () => {
 }, 240_000);
 
 /** Writes until a write fails for lack of space, and returns the keys that were acknowledged. */
-async function filled(replica: Instance): Promise<readonly string[]> {
+async function filled(replica: KvsInstanceProcess): Promise<readonly string[]> {
   const written: string[] = [];
   for (;;) {
     const key = `k${written.length}`;
@@ -49,19 +49,23 @@ async function filled(replica: Instance): Promise<readonly string[]> {
   }
 }
 
-async function twoReplicas(folder: string): Promise<[Instance, Instance]> {
+async function twoReplicas(folder: string): Promise<[KvsInstanceProcess, KvsInstanceProcess]> {
   const ports = [await freePort(), await freePort()] as const;
   const view = ports.map((port) => `127.0.0.1:${port}`).join(',');
   const [full, other] = [folder, ':memory:'].map((data, index) => {
     const port = ports[index] as number;
-    return new Instance(port, { SOCKET_ADDRESS: `127.0.0.1:${port}`, VIEW: view, DATA_DIR: data });
-  }) as [Instance, Instance];
+    return new KvsInstanceProcess(port, {
+      SOCKET_ADDRESS: `127.0.0.1:${port}`,
+      VIEW: view,
+      DATA_DIR: data,
+    });
+  }) as [KvsInstanceProcess, KvsInstanceProcess];
   await Promise.all([full.start(), other.start()]);
   await full.line(/peer up/);
   return [full, other];
 }
 
-async function expectAll(replica: Instance, keys: readonly string[]): Promise<void> {
+async function expectAll(replica: KvsInstanceProcess, keys: readonly string[]): Promise<void> {
   for (const key of keys) {
     const { status, body } = await get(replica, key);
     expect([status, body.value]).toEqual([200, `${key.slice(1)} ${value}`]);
@@ -85,7 +89,7 @@ async function refusesAndHeals(): Promise<void> {
   expect(refused.map(({ status }) => status)).toEqual([507, 507, 507]);
   expect(refused[0]?.headers.get('retry-after')).toMatch(/^\d+$/);
   await expectAll(full, written);
-  const elsewhere = metadataOf(await put(other, 'elsewhere', 1));
+  const elsewhere = responseCausalMetadataOf(await put(other, 'elsewhere', 1));
   expect((await get(full, 'elsewhere', elsewhere)).status).toBe(503);
 
   disk.resize(largeMib);

@@ -2,24 +2,30 @@ import { cp, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { Cluster, get, metadataOf, put, viewOf } from '../testing/cluster.ts';
-import type { Environment, Instance } from '../testing/instance.ts';
+import {
+  fetchClusterView,
+  get,
+  KvsTestCluster,
+  put,
+  responseCausalMetadataOf,
+} from '../testing/cluster.ts';
+import type { Environment, KvsInstanceProcess } from '../testing/instance.ts';
 import { TrackingClient } from './testing/expected.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests replicas that return with an old copy of their disk, an empty disk, or after a long absence. */
 
-let cluster: Cluster;
-let all: readonly Instance[];
-let first: Instance;
-let second: Instance;
-let third: Instance;
+let cluster: KvsTestCluster;
+let all: readonly KvsInstanceProcess[];
+let first: KvsInstanceProcess;
+let second: KvsInstanceProcess;
+let third: KvsInstanceProcess;
 let expected: TrackingClient;
 
 async function start(environment: Environment = {}): Promise<void> {
-  cluster = await Cluster.start(3, environment);
+  cluster = await KvsTestCluster.start(3, environment);
   all = cluster.replicas;
-  [first, second, third] = all as [Instance, Instance, Instance];
+  [first, second, third] = all as [KvsInstanceProcess, KvsInstanceProcess, KvsInstanceProcess];
   expected = new TrackingClient(cluster);
 }
 
@@ -92,7 +98,7 @@ it('peers reject a replica whose clock is eleven years ahead until its disk is w
   for (const replica of [first, second]) await replica.line(/sends stamps years ahead/);
   await expected.write('k', 30, [first, second]);
   for (const replica of [first, second]) {
-    expect((await get(replica, 'absurd', metadataOf(absurd))).status).toBe(503);
+    expect((await get(replica, 'absurd', responseCausalMetadataOf(absurd))).status).toBe(503);
     expect((await get(replica, 'absurd')).status).toBe(404);
   }
   // It keeps receiving the other replicas' writes.
@@ -135,10 +141,14 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   // Only the third replica acknowledges these, before and after the deletes that its peers collect.
   expect((await put(third, 'early', 'of the third')).status).toBe(201);
   await first.ask('DELETE', '/view', { 'socket-address': third.address });
-  await until(async () => !(await viewOf(second)).includes(third.address), 'it is out', limits.waitMs);
+  await until(
+    async () => !(await fetchClusterView(second)).includes(third.address),
+    'it is out',
+    limits.waitMs,
+  );
   await expected.delete('k', 25, [first, second]);
   for (const replica of [first, second]) await replica.line(/deletes forgotten/);
-  const late = metadataOf(await put(third, 'late', 'of the third'));
+  const late = responseCausalMetadataOf(await put(third, 'late', 'of the third'));
   expect((await put(third, 'k40', 'of the third', late)).status).toBe(200);
 
   await third.kill();

@@ -1,20 +1,20 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster, get, metadataOf, put } from '../testing/cluster.ts';
-import type { Instance } from '../testing/instance.ts';
+import { get, KvsTestCluster, put, responseCausalMetadataOf } from '../testing/cluster.ts';
+import type { KvsInstanceProcess } from '../testing/instance.ts';
 import { sendRawBytes } from './testing/raw.ts';
 import { newId } from './testing/rogue-peer.ts';
 import { concatBytes, encodeId, encodeVector, hugeNumber, u8, varint } from './testing/wire.ts';
 
 /** Tests that each malformed request to a replica's port is refused without side effects. */
 
-let cluster: Cluster;
-let replica: Instance;
-let other: Instance;
+let cluster: KvsTestCluster;
+let replica: KvsInstanceProcess;
+let other: KvsInstanceProcess;
 
 beforeAll(async () => {
-  cluster = await Cluster.start(2);
-  [replica, other] = cluster.replicas as [Instance, Instance];
+  cluster = await KvsTestCluster.start(2);
+  [replica, other] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
 }, 120_000);
 
 afterAll(() => cluster?.stop());
@@ -27,7 +27,7 @@ async function expectWell(): Promise<void> {
   const key = `well-${newId()}`;
   const written = await put(replica, key, key);
   expect(written.status).toBe(201);
-  const arrives = async () => (await get(other, key, metadataOf(written))).body.value === key;
+  const arrives = async () => (await get(other, key, responseCausalMetadataOf(written))).body.value === key;
   await until(arrives, 'what is written arrives');
   for (const each of cluster.replicas)
     expect(each.lines.join('\n')).not.toMatch(/FATAL|ERROR.*(stack|assert)/);
@@ -38,7 +38,7 @@ function token(...dots: readonly (readonly [string, number])[]): string {
 }
 
 async function strangeTokens(): Promise<readonly unknown[]> {
-  const own = metadataOf(await put(replica, 'own', 1)) as string;
+  const own = responseCausalMetadataOf(await put(replica, 'own', 1)) as string;
   const ownOrigin = Buffer.from(own, 'base64url').toString('hex').slice(8, 24);
   const many = Array.from({ length: 5_000 }, () => [newId(), 1] as const);
   return [

@@ -1,8 +1,14 @@
 import { until } from 'holdfast/service/testing';
 import { Prng } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster, get, metadataOf, put, viewOf } from '../testing/cluster.ts';
-import type { Instance } from '../testing/instance.ts';
+import {
+  fetchClusterView,
+  get,
+  KvsTestCluster,
+  put,
+  responseCausalMetadataOf,
+} from '../testing/cluster.ts';
+import type { KvsInstanceProcess } from '../testing/instance.ts';
 import {
   claimEntry,
   finalChunk,
@@ -38,13 +44,13 @@ const mib = 1024 * 1024;
 /** The highest sequence that a replica accepts. */
 const sequenceMax = 2 ** 48;
 
-let cluster: Cluster;
-let target: Instance;
-let other: Instance;
+let cluster: KvsTestCluster;
+let target: KvsInstanceProcess;
+let other: KvsInstanceProcess;
 
 beforeAll(async () => {
-  cluster = await Cluster.start(2);
-  [target, other] = cluster.replicas as [Instance, Instance];
+  cluster = await KvsTestCluster.start(2);
+  [target, other] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
 }, 120_000);
 
 afterAll(() => cluster?.stop());
@@ -57,13 +63,13 @@ async function asMember(attack: (rogue: RoguePeer) => Promise<void>): Promise<vo
     .then(() => attack(rogue))
     .finally(() => rogue.close());
   await expectHealthyReplicas(cluster);
-  expect((await get(target, 'rogue', metadataOf(kept))).status).toBe(404);
+  expect((await get(target, 'rogue', responseCausalMetadataOf(kept))).status).toBe(404);
   await target.ask('DELETE', '/view', { 'socket-address': rogue.address });
   for (const replica of cluster.replicas) {
-    const isOut = async () => !(await viewOf(replica)).includes(rogue.address);
+    const isOut = async () => !(await fetchClusterView(replica)).includes(rogue.address);
     await until(isOut, 'the rogue is out', limits.waitMs);
   }
-  expect(await viewOf(target)).toEqual(await viewOf(other));
+  expect(await fetchClusterView(target)).toEqual(await fetchClusterView(other));
 }
 
 function headOf(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): TestRecordHead {
@@ -75,7 +81,7 @@ function write(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): Buffer 
 }
 
 /** Returns a replica's incarnation and last sequence, read from one of its tokens. */
-async function lastOf(replica: Instance): Promise<readonly [origin: string, sequence: number]> {
+async function lastOf(replica: KvsInstanceProcess): Promise<readonly [origin: string, sequence: number]> {
   const { body } = await put(replica, 'own', 1);
   const token = Buffer.from(body['causal-metadata'] as string, 'base64url');
   const sequence = token.subarray(12).reduce((sum, byte, at) => sum + (byte & 0x7f) * 0x80 ** at, 0);
@@ -297,7 +303,8 @@ it('a replica still accepts a valid snapshot after the invalid ones', async () =
   await target.kill();
   await cluster.wipe(target);
   await target.start();
-  const arrives = async () => (await get(target, 'honest', metadataOf(written))).body.value === 'yes';
+  const arrives = async () =>
+    (await get(target, 'honest', responseCausalMetadataOf(written))).body.value === 'yes';
   await until(arrives, 'the snapshot arrives', limits.waitMs);
   expect(target.lines.join('\n')).toMatch(/ joining /);
   await cluster.whole(limits.waitMs);

@@ -1,8 +1,14 @@
 import { until } from 'holdfast/service/testing';
 import { Prng } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster, get, metadataOf, put, viewOf } from '../testing/cluster.ts';
-import type { Instance } from '../testing/instance.ts';
+import {
+  fetchClusterView,
+  get,
+  KvsTestCluster,
+  put,
+  responseCausalMetadataOf,
+} from '../testing/cluster.ts';
+import type { KvsInstanceProcess } from '../testing/instance.ts';
 import { lengthPrefixed, sendMutatedMessages, sendSnapshot } from './testing/lies.ts';
 import { limits } from './testing/limits.ts';
 import { newId, RoguePeer } from './testing/rogue-peer.ts';
@@ -29,11 +35,11 @@ import {
  * replicas must keep running, keep their data and stay consistent.
  */
 
-let cluster: Cluster;
-let target: Instance;
+let cluster: KvsTestCluster;
+let target: KvsInstanceProcess;
 
 beforeAll(async () => {
-  cluster = await Cluster.start(2);
+  cluster = await KvsTestCluster.start(2);
   target = cluster.at(0);
 }, 120_000);
 
@@ -45,7 +51,7 @@ async function asRogue(attack: (rogue: RoguePeer) => Promise<void>): Promise<voi
   await expectHealthyReplicas(cluster);
   await target.ask('DELETE', '/view', { 'socket-address': rogue.address });
   for (const replica of cluster.replicas) {
-    const isOut = async () => !(await viewOf(replica)).includes(rogue.address);
+    const isOut = async () => !(await fetchClusterView(replica)).includes(rogue.address);
     await until(isOut, 'the rogue is out', limits.waitMs);
   }
 }
@@ -92,8 +98,8 @@ describe('a peer that was not admitted', () => {
         rogue.greet();
         await until(async () => rogue.heard.has(messageKinds.verdict) || rogue.downs > 0, 'it was heard');
       });
-      expect((await get(target, 'own', metadataOf(kept))).status).toBe(404);
-      expect((await get(target, key, metadataOf(kept))).body.value).toBe(1);
+      expect((await get(target, 'own', responseCausalMetadataOf(kept))).status).toBe(404);
+      expect((await get(target, key, responseCausalMetadataOf(kept))).body.value).toBe(1);
       expect(target.lines.join('\n')).not.toMatch(/ joining /);
     },
     60_000,
@@ -138,7 +144,9 @@ describe('an admitted peer', () => {
           expect([200, 404, 503]).toContain((await get(replica, 'rogue', token)).status);
         }
         const written = await put(target, 'rogue', 'overwritten');
-        expect((await get(target, 'rogue', metadataOf(written))).body.value).toBe('overwritten');
+        expect((await get(target, 'rogue', responseCausalMetadataOf(written))).body.value).toBe(
+          'overwritten',
+        );
       });
     },
     60_000,

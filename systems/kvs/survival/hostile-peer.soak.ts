@@ -1,18 +1,18 @@
 import { until } from 'holdfast/service/testing';
 import { Prng } from 'holdfast/std';
 import { afterEach, it } from 'vitest';
-import { Cluster } from '../testing/cluster.ts';
+import { KvsTestCluster } from '../testing/cluster.ts';
 import { sendMutatedMessages } from './testing/lies.ts';
 import { newId, RoguePeer } from './testing/rogue-peer.ts';
 import { expectHealthyReplicas } from './testing/well.ts';
 import { messageKinds } from './testing/wire.ts';
 
-let cluster: Cluster;
+let cluster: KvsTestCluster;
 
 afterEach(() => cluster?.stop());
 
 it('replicas stay healthy through 100 rounds of mutated peer messages', async () => {
-  cluster = await Cluster.start(2);
+  cluster = await KvsTestCluster.start(2);
   const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
   const prng = new Prng(seed);
   const rogue = await RoguePeer.connect({ target: cluster.at(0).address });
@@ -33,7 +33,7 @@ it('replicas stay healthy through 100 rounds of mutated peer messages', async ()
 const heapMib = 160;
 
 it('large greetings from 60 unknown peers are not retained in memory', async () => {
-  cluster = await Cluster.start(2, { NODE_OPTIONS: `--max-old-space-size=${heapMib}` });
+  cluster = await KvsTestCluster.start(2, { NODE_OPTIONS: `--max-old-space-size=${heapMib}` });
   for (let count = 0; count < 60; count++) {
     const rogue = await RoguePeer.connect({ target: cluster.at(0).address });
     rogue.greet(Array.from({ length: 60_000 }, () => [newId(), 1] as const));

@@ -1,13 +1,13 @@
 import { afterEach, it } from 'vitest';
-import { Cluster } from '../testing/cluster.ts';
+import { KvsTestCluster } from '../testing/cluster.ts';
 import { ContinuousLoad } from './testing/load.ts';
 
-let cluster: Cluster;
+let cluster: KvsTestCluster;
 
 afterEach(() => cluster?.stop());
 
 it('no acknowledged write is lost when all replicas are killed with -9 three times', async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   const load = new ContinuousLoad(cluster.replicas, 4).start();
   for (let round = 0; round < 3; round++) {
     await load.more(150);

@@ -1,19 +1,19 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { afterEach, expect, inject, it } from 'vitest';
-import { Cluster } from '../testing/cluster.ts';
+import { KvsTestCluster } from '../testing/cluster.ts';
 import { ContinuousLoad } from './testing/load.ts';
-import { Writers } from './testing/writers.ts';
+import { ConcurrentWriters } from './testing/writers.ts';
 
 const kills = inject('isFull') ? 50 : 10;
 
-let cluster: Cluster;
+let cluster: KvsTestCluster;
 
 afterEach(() => cluster?.stop());
 
 it(`no acknowledged write is lost when all replicas are killed ${kills} times under heavy load`, async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   const load = new ContinuousLoad(cluster.replicas, 3).start();
-  const writers = new Writers(cluster.replicas, 48);
+  const writers = new ConcurrentWriters(cluster.replicas, 48);
   const rates: number[] = [];
   for (let round = 0; round < kills; round++) {
     rates.push(await writers.more(2_000 + 97 * round));
@@ -34,7 +34,7 @@ it(`no acknowledged write is lost when all replicas are killed ${kills} times un
 }, 1_500_000);
 
 it('no acknowledged write is lost when one replica is killed every second under load', async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   const load = new ContinuousLoad(cluster.replicas, 8).start();
   for (let round = 0; round < 30; round++) {
     await pass(1_000);

@@ -2,12 +2,12 @@ import { setTimeout as pass } from 'node:timers/promises';
 import { until } from 'holdfast/service/testing';
 import { Pool } from 'undici';
 import { afterEach, expect, it } from 'vitest';
-import { Cluster, get, metadataOf, put } from '../testing/cluster.ts';
+import { get, KvsTestCluster, put, responseCausalMetadataOf } from '../testing/cluster.ts';
 import { limits } from './testing/limits.ts';
 import { ContinuousLoad } from './testing/load.ts';
 import { residentMib } from './testing/memory.ts';
 
-let cluster: Cluster;
+let cluster: KvsTestCluster;
 
 afterEach(() => cluster?.stop());
 
@@ -17,7 +17,7 @@ const overloadMs = 10_000;
 const grownMibMax = 200;
 
 it('2,000 busy connections all get responses, with bounded memory and no lost write', async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   const steady = new ContinuousLoad(cluster.replicas, 3).start();
   await steady.more(100);
   const before = cluster.replicas.map(residentMib);
@@ -62,7 +62,7 @@ async function overload(url: string, endMs: number, statuses: Map<number | strin
 }
 
 it.each([1_000, 3_000, 10_000])('no write is lost when a replica pauses for %i ms', async (ms) => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   const load = new ContinuousLoad(cluster.replicas, 6).start();
   for (const replica of cluster.replicas) {
     await load.more(50);
@@ -76,7 +76,7 @@ it.each([1_000, 3_000, 10_000])('no write is lost when a replica pauses for %i m
 });
 
 it('replication resumes without loss after all replicas are paused for 5 s', async () => {
-  cluster = await Cluster.start(3);
+  cluster = await KvsTestCluster.start(3);
   const load = new ContinuousLoad(cluster.replicas, 6).start();
   await load.more(100);
   for (const replica of cluster.replicas) replica.pause();
@@ -88,6 +88,7 @@ it('replication resumes without loss after all replicas are paused for 5 s', asy
   await load.verify();
   await cluster.whole();
   const kept = await put(cluster.at(0), 'after', 1);
-  const arrives = async () => (await get(cluster.at(2), 'after', metadataOf(kept))).status === 200;
+  const arrives = async () =>
+    (await get(cluster.at(2), 'after', responseCausalMetadataOf(kept))).status === 200;
   await until(arrives, 'replication goes on', limits.waitMs);
 });

@@ -1,6 +1,10 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { metadataOf, type Replica, type ReplicaResponse } from './testing/replica.ts';
+import {
+  type ReplicaResponse,
+  type ReplicaUnderTest,
+  responseCausalMetadataOf,
+} from './testing/replica.ts';
 import { NamespacedCluster } from './testing/wired-cluster.ts';
 
 /**
@@ -9,13 +13,13 @@ import { NamespacedCluster } from './testing/wired-cluster.ts';
  */
 
 let cluster: NamespacedCluster;
-let alone: Replica;
-let second: Replica;
-let third: Replica;
+let alone: ReplicaUnderTest;
+let second: ReplicaUnderTest;
+let third: ReplicaUnderTest;
 
 beforeAll(async () => {
   cluster = await NamespacedCluster.start(3);
-  [alone, second, third] = cluster.replicas as [Replica, Replica, Replica];
+  [alone, second, third] = cluster.replicas as [ReplicaUnderTest, ReplicaUnderTest, ReplicaUnderTest];
 }, 60_000);
 
 afterAll(() => cluster?.stop());
@@ -30,7 +34,7 @@ const slackMs = 500;
 const answerMs = 500;
 
 it('an unplugged replica keeps serving, leaves the views and converges when reconnected', async () => {
-  const before = metadataOf(await alone.put('x', 'old'));
+  const before = responseCausalMetadataOf(await alone.put('x', 'old'));
   await cluster.everywhere('x', before);
   await cluster.network.unplug(0);
   const pulledMs = performance.now();
@@ -39,10 +43,10 @@ it('an unplugged replica keeps serving, leaves the views and converges when reco
   let mine = before;
   for (let count = 0; count < 25; count++) {
     const written = await alone.put(`mine${count}`, count, mine);
-    const read = await alone.get(`mine${count}`, metadataOf(written));
+    const read = await alone.get(`mine${count}`, responseCausalMetadataOf(written));
     expect([written.status, read.status]).toEqual([201, 200]);
     slowestMs = Math.max(slowestMs, written.tookMs, read.tookMs);
-    mine = metadataOf(read);
+    mine = responseCausalMetadataOf(read);
     await (count % 2 === 0 ? second : third).put(`theirs${count}`, count, before);
   }
   expect(slowestMs).toBeLessThan(answerMs);
@@ -72,7 +76,7 @@ it('an unplugged replica keeps serving, leaves the views and converges when reco
 it('after writes on both sides of a partition, replicas stay stale for 2.5 s, then converge', async () => {
   const [one, two] = ['10.77.0.9:8090', '10.77.0.10:8090'];
   for (const key of ['both', 'deleted', 'contested']) await second.put(key, 'old');
-  const old = metadataOf(await second.put('last', 'old'));
+  const old = responseCausalMetadataOf(await second.put('last', 'old'));
   await cluster.everywhere('last', old);
   const linesBefore = cluster.replicas.map(({ lines }) => lines.length);
   await cluster.network.unplug(0);
@@ -83,12 +87,16 @@ it('after writes on both sides of a partition, replicas stay stale for 2.5 s, th
   await until(areCut, 'all notice the cut', goneMs);
   const cutLines = alone.lines.length;
 
-  const left = metadataOf(await alone.put('both', 'left', metadataOf(await alone.put('left', 1, old))));
+  const left = responseCausalMetadataOf(
+    await alone.put('both', 'left', responseCausalMetadataOf(await alone.put('left', 1, old))),
+  );
   expect((await alone.del('contested', old)).status).toBe(200);
   expect((await alone.changeView('PUT', one)).status).toBe(201);
-  let right = metadataOf(await second.put('both', 'right', metadataOf(await second.put('right', 2, old))));
-  right = metadataOf(
-    await second.put('contested', 'right', metadataOf(await second.del('deleted', right))),
+  let right = responseCausalMetadataOf(
+    await second.put('both', 'right', responseCausalMetadataOf(await second.put('right', 2, old))),
+  );
+  right = responseCausalMetadataOf(
+    await second.put('contested', 'right', responseCausalMetadataOf(await second.del('deleted', right))),
   );
   expect((await third.changeView('PUT', two)).status).toBe(201);
   expect((await alone.put('refused', 1, right)).status).toBe(503);
@@ -106,7 +114,7 @@ it('after writes on both sides of a partition, replicas stay stale for 2.5 s, th
   expect(alone.lines.slice(cutLines).join('\n')).not.toMatch(/garbage|refused|error/);
 
   const keys = ['left', 'right', 'both', 'deleted', 'contested', 'last'];
-  const told = async (replica: Replica): Promise<string> => {
+  const told = async (replica: ReplicaUnderTest): Promise<string> => {
     const answers: unknown[] = [];
     for (const key of keys) answers.push((await replica.get(key)).body.value ?? null);
     for (const address of [one, two]) {
@@ -133,6 +141,6 @@ function since(momentMs: number): number {
   return performance.now() - momentMs;
 }
 
-async function sees(replica: Replica, view: readonly Replica[]): Promise<boolean> {
+async function sees(replica: ReplicaUnderTest, view: readonly ReplicaUnderTest[]): Promise<boolean> {
   return String(await replica.view()) === String(view.map(({ address }) => address));
 }

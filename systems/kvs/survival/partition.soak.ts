@@ -1,15 +1,15 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { metadataOf, type Replica } from './testing/replica.ts';
+import { type ReplicaUnderTest, responseCausalMetadataOf } from './testing/replica.ts';
 import { NamespacedCluster } from './testing/wired-cluster.ts';
 
 let cluster: NamespacedCluster;
-let alone: Replica;
-let second: Replica;
+let alone: ReplicaUnderTest;
+let second: ReplicaUnderTest;
 
 beforeAll(async () => {
   cluster = await NamespacedCluster.start(3);
-  [alone, second] = cluster.replicas as [Replica, Replica, Replica];
+  [alone, second] = cluster.replicas as [ReplicaUnderTest, ReplicaUnderTest, ReplicaUnderTest];
 }, 60_000);
 
 afterAll(() => cluster?.stop());
@@ -17,11 +17,11 @@ afterAll(() => cluster?.stop());
 const backMs = 10_000;
 
 it('one-way packet loss is handled as a partition', async () => {
-  const before = metadataOf(await alone.put('one-way', 'old'));
+  const before = responseCausalMetadataOf(await alone.put('one-way', 'old'));
   await cluster.everywhere('one-way', before);
   await cluster.network.lose(0, 1);
   await until(async () => !(await second.view()).includes(alone.address), 'it is not heard', 15_000);
-  const fresh = metadataOf(await alone.put('one-way', 'new', before));
+  const fresh = responseCausalMetadataOf(await alone.put('one-way', 'new', before));
   expect((await second.get('one-way', before)).status).toBe(200);
   await cluster.network.loseNothing(1);
   await until(async () => (await second.get('one-way', fresh)).status === 200, 'it has caught up', backMs);
@@ -32,17 +32,17 @@ it('one-way packet loss is handled as a partition', async () => {
 const outMs = [300, 600, 750, 900, 2_000, 4_000, 7_000];
 
 it('no write is lost when links flap for various durations', async () => {
-  let metadata = metadataOf(await alone.put('flapping', -1));
+  let metadata = responseCausalMetadataOf(await alone.put('flapping', -1));
   for (let round = 0; round < 21; round++) {
     const at = round % 3;
-    const replica = cluster.replicas[at] as Replica;
+    const replica = cluster.replicas[at] as ReplicaUnderTest;
     await cluster.everywhere('flapping', metadata);
     await cluster.network.unplug(at);
     const untilMs = performance.now() + (outMs[round % outMs.length] as number);
     let count = 0;
     for (; performance.now() < untilMs; count++) {
-      metadata = metadataOf(await replica.put('flapping', `${round} ${count}`, metadata));
-      metadata = metadataOf(await replica.put(`round${round}-${count}`, count, metadata));
+      metadata = responseCausalMetadataOf(await replica.put('flapping', `${round} ${count}`, metadata));
+      metadata = responseCausalMetadataOf(await replica.put(`round${round}-${count}`, count, metadata));
     }
     await cluster.network.plug(at);
     const pluggedMs = performance.now();
@@ -56,6 +56,6 @@ it('no write is lost when links flap for various durations', async () => {
   }
 });
 
-async function sees(replica: Replica, view: readonly Replica[]): Promise<boolean> {
+async function sees(replica: ReplicaUnderTest, view: readonly ReplicaUnderTest[]): Promise<boolean> {
   return String(await replica.view()) === String(view.map(({ address }) => address));
 }

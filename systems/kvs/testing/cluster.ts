@@ -2,24 +2,24 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort, type ServiceResponse, until } from 'holdfast/service/testing';
-import { type Environment, Instance } from './instance.ts';
+import { type Environment, KvsInstanceProcess } from './instance.ts';
 
 /** Metadata that a client carries from response to request. */
 export type CausalMetadata = unknown;
 
 /** Replica processes, each with its own data folder, and the faults that tests inject into them. */
-export class Cluster {
-  readonly replicas: readonly Instance[];
+export class KvsTestCluster {
+  readonly replicas: readonly KvsInstanceProcess[];
   readonly #folder: string;
   readonly #environment: Environment;
-  readonly #joiners: Instance[] = [];
+  readonly #joiners: KvsInstanceProcess[] = [];
 
   /** Resolves when every replica is connected to every other. */
-  static async start(size = 3, environment: Environment = {}): Promise<Cluster> {
+  static async start(size = 3, environment: Environment = {}): Promise<KvsTestCluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
     const ports: number[] = [];
     while (ports.length < size) ports.push(await freePort());
-    const cluster = new Cluster(folder, ports, environment);
+    const cluster = new KvsTestCluster(folder, ports, environment);
     try {
       await Promise.all(cluster.replicas.map((each) => each.start()));
       await cluster.whole();
@@ -41,14 +41,14 @@ export class Cluster {
     return this.replicas.map(({ address }) => address);
   }
 
-  at(index: number): Instance {
+  at(index: number): KvsInstanceProcess {
     const found = this.replicas[index];
     if (found === undefined) throw new Error(`There is no replica ${index}.`);
     return found;
   }
 
   /** Creates, without starting it, a new replica that knows the others but is unknown to them. */
-  async joiner(): Promise<Instance> {
+  async joiner(): Promise<KvsInstanceProcess> {
     const port = await freePort();
     const view = [...this.addresses, `127.0.0.1:${port}`].join(',');
     const instance = this.#instance(port, view);
@@ -57,16 +57,16 @@ export class Cluster {
   }
 
   /** Deletes a replica's data, so that it next starts with an empty disk. */
-  async wipe(replica: Instance): Promise<void> {
+  async wipe(replica: KvsInstanceProcess): Promise<void> {
     await rm(this.folderOf(replica), { recursive: true });
   }
 
-  folderOf(replica: Instance): string {
+  folderOf(replica: KvsInstanceProcess): string {
     return path.join(this.#folder, String(replica.port));
   }
 
   /** Drops all traffic between two replicas. */
-  async cut(one: Instance, other: Instance): Promise<void> {
+  async cut(one: KvsInstanceProcess, other: KvsInstanceProcess): Promise<void> {
     await Promise.all([
       one.inject({ kind: 'network', peer: other.address, drop: true }),
       other.inject({ kind: 'network', peer: one.address, drop: true }),
@@ -74,7 +74,7 @@ export class Cluster {
   }
 
   /** Cuts one off from all others. */
-  async isolate(replica: Instance): Promise<void> {
+  async isolate(replica: KvsInstanceProcess): Promise<void> {
     const others = this.replicas.filter((each) => each !== replica);
     await Promise.all(others.map((other) => this.cut(replica, other)));
   }
@@ -82,10 +82,10 @@ export class Cluster {
   /**
    * Isolates a replica and waits until both sides detect the partition, so that the healing delay applies.
    */
-  async isolateForLong(replica: Instance): Promise<void> {
+  async isolateForLong(replica: KvsInstanceProcess): Promise<void> {
     const others = this.replicas.filter((each) => each !== replica);
     const from = this.replicas.map(({ lines }) => lines.length);
-    const cutFrom = (at: Instance, peer: Instance): Promise<string> =>
+    const cutFrom = (at: KvsInstanceProcess, peer: KvsInstanceProcess): Promise<string> =>
       at.line(new RegExp(`cut off peer=${peer.address}$`), from[this.replicas.indexOf(at)]);
     await this.isolate(replica);
     await Promise.all(others.flatMap((other) => [cutFrom(other, replica), cutFrom(replica, other)]));
@@ -99,7 +99,7 @@ export class Cluster {
   /** Waits until every replica has every other in its view, and resolves to the milliseconds that took. */
   whole(withinMs?: number): Promise<number> {
     const isWhole = async (): Promise<boolean> => {
-      const views = await Promise.all(this.replicas.map(viewOf));
+      const views = await Promise.all(this.replicas.map(fetchClusterView));
       return views.every((view) => this.addresses.every((address) => view.includes(address)));
     };
     return until(isWhole, 'every replica has all others in its view', withinMs);
@@ -110,8 +110,8 @@ export class Cluster {
     await rm(this.#folder, { recursive: true, force: true });
   }
 
-  #instance(port: number, view: string): Instance {
-    return new Instance(port, {
+  #instance(port: number, view: string): KvsInstanceProcess {
+    return new KvsInstanceProcess(port, {
       SOCKET_ADDRESS: `127.0.0.1:${port}`,
       VIEW: view,
       DATA_DIR: path.join(this.#folder, String(port)),
@@ -121,7 +121,7 @@ export class Cluster {
 }
 
 export function put(
-  at: Instance,
+  at: KvsInstanceProcess,
   key: string,
   value: unknown,
   metadata: CausalMetadata = null,
@@ -129,19 +129,23 @@ export function put(
   return at.ask('PUT', pathOf(key), { value, 'causal-metadata': metadata });
 }
 
-export function get(at: Instance, key: string, metadata: CausalMetadata = null): Promise<ServiceResponse> {
+export function get(
+  at: KvsInstanceProcess,
+  key: string,
+  metadata: CausalMetadata = null,
+): Promise<ServiceResponse> {
   return at.ask('GET', pathOf(key), { 'causal-metadata': metadata });
 }
 
 export function deleteKey(
-  at: Instance,
+  at: KvsInstanceProcess,
   key: string,
   metadata: CausalMetadata = null,
 ): Promise<ServiceResponse> {
   return at.ask('DELETE', pathOf(key), { 'causal-metadata': metadata });
 }
 
-export async function viewOf(at: Instance): Promise<readonly string[]> {
+export async function fetchClusterView(at: KvsInstanceProcess): Promise<readonly string[]> {
   return (await at.ask('GET', '/view')).body.view as readonly string[];
 }
 
@@ -149,6 +153,6 @@ function pathOf(key: string): string {
   return `/kvs/${encodeURIComponent(key)}`;
 }
 
-export function metadataOf({ body }: ServiceResponse): CausalMetadata {
+export function responseCausalMetadataOf({ body }: ServiceResponse): CausalMetadata {
   return body['causal-metadata'];
 }

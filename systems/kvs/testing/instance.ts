@@ -3,7 +3,7 @@ import { ServiceProcess } from 'holdfast/service/testing';
 export type Environment = Readonly<Record<string, string>>;
 
 /** An instance of kvs as a process. */
-export class Instance extends ServiceProcess {
+export class KvsInstanceProcess extends ServiceProcess {
   constructor(port: number, environment: Environment) {
     super('systems/kvs/replica/main.ts', { port, env: { DATA_DIR: ':memory:', ...environment } });
   }

@@ -3,7 +3,7 @@ import type { JournalEvent } from 'holdfast/journal';
 import type { Logger } from 'holdfast/telemetry';
 
 /** Logs the events of the journal and the cache subscribers. */
-export function catalogLog(log: Logger): (event: JournalEvent | SourceEvent) => void {
+export function logCatalogEvents(log: Logger): (event: JournalEvent | SourceEvent) => void {
   /** A refused cache keeps retrying, so repeated refusals are logged once. */
   let refused = '';
   return (event) => {

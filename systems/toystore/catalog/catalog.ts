@@ -4,7 +4,7 @@ import type { LedgerEntry, RequestId } from './core/entries.ts';
 import type { Order, ReservationDecision, StockLedger } from './core/ledger.ts';
 import { Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
-import { encodeEntry, snapshotOf } from './wire.ts';
+import { createSnapshotSource, encodeEntry } from './wire.ts';
 
 /** The result that the caller receives. */
 export type StockResult =
@@ -163,7 +163,7 @@ export class Catalog {
     const isDue = bytesSinceSnapshot >= dueBytes || (refusing === 'full' && bytesSinceSnapshot > 0);
     if (!isDue || host.clock.nowMs() < this.#snapshotNotBeforeMs) return;
     journal.snapshot(
-      () => snapshotOf(ledger),
+      () => createSnapshotSource(ledger),
       (outcome) => {
         if (outcome.ok) this.#snapshotBytes = outcome.bytes;
         else this.#snapshotNotBeforeMs = host.clock.nowMs() + limits.snapshotRetryMs;

@@ -17,7 +17,7 @@ const options = { relax_column_count: true, relax_quotes: true, trim: true, reco
  * title, `sep=;`, PowerShell's `#TYPE`), other columns, empty rows and repeated headers are skipped. Throws
  * an Error that names the line.
  */
-export function readTable<Column extends string>(
+export function readCsvTable<Column extends string>(
   text: string,
   columns: readonly Column[],
 ): CsvRow<Column>[] {

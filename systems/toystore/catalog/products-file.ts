@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { decodeTextFile, HoldfastError } from 'holdfast/std';
 import { csvField, unescapeFormula } from '../csv.ts';
 import type { Product } from './core/entries.ts';
-import { type CsvRow, readTable } from './csv-table.ts';
+import { type CsvRow, readCsvTable } from './csv-table.ts';
 import { limits } from './limits.ts';
 import { type DecimalMark, decimalMarkOf, possibleNumbersOf } from './written-number.ts';
 
@@ -20,7 +20,7 @@ export function parseProductsCsv(
 ): Product[] {
   try {
     const { text, encoding, isGuessed } = decodeTextFile(bytes);
-    const products = productsOf(readTable(text, columns).filter((row) => !isComment(row)));
+    const products = productsOf(readCsvTable(text, columns).filter((row) => !isComment(row)));
     if (isGuessed) warn?.(`${file} is not UTF-8 and was read as ${encoding}: check the names of the toys.`);
     return products;
   } catch (error) {

@@ -13,7 +13,7 @@ import { HoldfastError, must, toAll } from 'holdfast/std';
 import { countEvents } from 'holdfast/telemetry';
 import { errorBody } from '../errors.ts';
 import type { Catalog } from './catalog.ts';
-import { catalogLog } from './catalog-log.ts';
+import { logCatalogEvents } from './catalog-log.ts';
 import type { CatalogEnvironment } from './environment.ts';
 import { type OpenedCatalog, openCatalog } from './open.ts';
 import { readProducts } from './products-file.ts';
@@ -65,7 +65,7 @@ async function open(
     log.fatal({ error: `The journal can no longer be trusted: ${message} ${advice}` });
     exit();
   };
-  const observe = toAll(catalogLog(log), countEvents(meter));
+  const observe = toAll(logCatalogEvents(log), countEvents(meter));
   const opened = await new Promise<OpenedCatalog>((resolve) => {
     openCatalog({ ...environment, host, products, publish, fatal, observe }, resolve);
   });
@@ -86,6 +86,6 @@ function sourceAt(app: FastifyInstance, { host, env, log, meter }: ServiceContex
     address: `${isIPv6(own) ? `[${own}]` : own}:${port}`,
     session: newIncarnation(host),
     clusterKey: env.clusterKey,
-    observe: toAll(catalogLog(log), countEvents(meter)),
+    observe: toAll(logCatalogEvents(log), countEvents(meter)),
   });
 }

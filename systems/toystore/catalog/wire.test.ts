@@ -2,7 +2,7 @@ import { MalformedBytes } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import type { LedgerEntry } from './core/entries.ts';
 import { StockLedger } from './core/ledger.ts';
-import { decodeEntry, encodeEntry, readSnapshotPart, snapshotOf } from './wire.ts';
+import { createSnapshotSource, decodeEntry, encodeEntry, readSnapshotPart } from './wire.ts';
 
 /**
  * Golden encodings that existing disks rely on. A change makes journals unreadable, so it needs a new version
@@ -47,7 +47,7 @@ describe('a catalog journal entry', () => {
 it('a catalog snapshot matches the golden encoding and round-trips', () => {
   const ledger = new StockLedger();
   for (const [entry] of golden.slice(0, 7)) ledger.enter(entry);
-  const next = snapshotOf(ledger);
+  const next = createSnapshotSource(ledger);
   const parts = [next(), next()];
   expect(next()).toBeUndefined();
   expect(parts.map(hex)).toEqual([

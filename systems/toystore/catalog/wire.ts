@@ -99,7 +99,7 @@ function readEntry(reader: ByteReader): LedgerEntry {
 }
 
 /** Captures the ledger now and yields it in parts, unaffected by later changes. */
-export function snapshotOf({ stock, verdicts }: StockLedger): () => Uint8Array | undefined {
+export function createSnapshotSource({ stock, verdicts }: StockLedger): () => Uint8Array | undefined {
   writer.u8(parts.stock);
   writer.varint(wireVersion);
   writer.varint(verdicts.settledBelow);

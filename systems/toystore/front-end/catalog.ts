@@ -2,7 +2,7 @@ import { HoldfastError } from 'holdfast';
 import { type CallResponse, currentContext } from 'holdfast/calls';
 import { after } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
-import { catalogService } from '../addresses.ts';
+import { catalogServiceName } from '../addresses.ts';
 import type { Product } from './contract.ts';
 import { limits } from './limits.ts';
 
@@ -26,7 +26,7 @@ async function get({ calls, host: { clock } }: ServiceContext, path: string): Pr
   for (let attempt = 0; ; attempt++) {
     let cause: HoldfastError | undefined;
     try {
-      const response = await calls.request(catalogService, { path });
+      const response = await calls.request(catalogServiceName, { path });
       if (response.status !== 503) return response;
     } catch (error) {
       if (!(error instanceof HoldfastError && error.retryable)) throw error;

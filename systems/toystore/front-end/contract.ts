@@ -53,7 +53,7 @@ const purchase = {
 };
 
 /** The toy store's public API. `aliases.ts` has further URLs for its lookups. */
-export const Toystore = defineApi(
+export const ToystoreApi = defineApi(
   'toystore',
   {
     products: {

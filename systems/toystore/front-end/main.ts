@@ -1,10 +1,10 @@
 import { faultsAllowedBy, nodeHost } from 'holdfast/host/node';
 import { exitOnBadUsage, runService } from 'holdfast/service';
 import { readEnvironment } from './environment.ts';
-import { frontEnd } from './service.ts';
+import { frontEndService } from './service.ts';
 
 const environment = exitOnBadUsage(() => readEnvironment(process.env));
-await runService(frontEnd(environment), {
+await runService(frontEndService(environment), {
   host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
   port: 8100,
 });

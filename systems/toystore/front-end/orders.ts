@@ -8,7 +8,7 @@ import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 
 /** The client of the order service, whose responses have the front end's format. */
-export class Orders {
+export class OrderServiceClient {
   readonly #leader: LeaderClient;
   readonly #random: Random;
   readonly #unwatch: (() => void) | undefined;

@@ -24,7 +24,7 @@ const headers = {
 };
 
 /** The shop as a web page, and the stream that keeps it up to date. */
-export function addPage(app: FastifyInstance, liveCatalog: LiveCatalog): void {
+export function addPageRoutes(app: FastifyInstance, liveCatalog: LiveCatalog): void {
   for (const [path, [file, type]] of Object.entries(files)) {
     const bytes = readFileSync(new URL(`./page/${file}`, import.meta.url));
     const etag = `"${createHash('sha256').update(bytes).digest('base64url')}"`;

@@ -5,7 +5,7 @@ import { toAll } from 'holdfast/std';
 import { countEvents, watchCache } from 'holdfast/telemetry';
 import { fetchProduct, fetchProducts } from './catalog.ts';
 import type { Product } from './contract.ts';
-import { feedLog } from './feed-log.ts';
+import { logFeedEvents } from './feed-log.ts';
 
 /** The key of the full product list, which has a cache of its own. */
 const whole = '';
@@ -14,7 +14,7 @@ const whole = '';
  * Serves products and the whole catalog, from the cache where that is safe. The cache cannot
  * hold all products, so the full list is a separate entry, invalidated when any product changes.
  */
-export class Products {
+export class CachedProductReader {
   readonly #context: ServiceContext;
   /** Identifies this process as a subscriber of the catalog. */
   readonly #session: string;
@@ -80,7 +80,7 @@ export class Products {
         trustUntil: (untilMs) => this.#trustUntil(untilMs),
       },
       onInvalidated,
-      observe: toAll(feedLog(log), countEvents(meter)),
+      observe: toAll(logFeedEvents(log), countEvents(meter)),
     });
   }
 

@@ -5,31 +5,31 @@ import { implement } from 'holdfast';
 import type { Handlers } from 'holdfast/api';
 import type { Address } from 'holdfast/host';
 import { refuseCrossSite, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
-import { catalogService } from '../addresses.ts';
+import { catalogServiceName } from '../addresses.ts';
 import { errorBody, sendError } from '../errors.ts';
 import { canonicalUrl } from './aliases.ts';
-import { Toystore } from './contract.ts';
+import { ToystoreApi } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { LiveCatalog } from './live-catalog.ts';
-import { Orders } from './orders.ts';
-import { addPage } from './page.ts';
-import { Products } from './products.ts';
+import { OrderServiceClient } from './orders.ts';
+import { addPageRoutes } from './page.ts';
+import { CachedProductReader } from './products.ts';
 
 // node:http is not imported, because that would also load Node's WebSocket and fetch client.
 const { METHODS } = process.getBuiltinModule('node:http');
 
 /** Serves the toy store's public API. It looks products up, and forwards purchases to the order leader. */
-export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
+export function frontEndService(environment: FrontEndEnvironment): ServiceDefinition {
   const { catalog } = environment;
-  return implement(Toystore, {
+  return implement(ToystoreApi, {
     rewriteUrl: canonicalUrl,
     errorBody: ({ status, message, fields }) =>
       errorBody({ status, message: fields?.[0]?.message ?? message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     // The catalog has one instance, so ejecting it gains nothing.
-    upstreams: { [catalogService]: { eject: false } },
-    addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
+    upstreams: { [catalogServiceName]: { eject: false } },
+    addresses: () => ({ [catalogServiceName]: catalog === undefined ? undefined : `http://${catalog}` }),
     start: (context: ServiceContext) => openStore(environment, context),
     stop: ({ orders, products }) => Promise.all([orders.close(), products.close()]),
     handlers: {
@@ -55,7 +55,7 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
       app.register(async (scope) => {
         ignoreBodies(scope);
         addCacheRoutes(scope, context, context.state);
-        addPage(scope, context.state.liveCatalog);
+        addPageRoutes(scope, context.state.liveCatalog);
         addNotFoundRoute(scope);
       });
     },
@@ -66,14 +66,14 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
 type Store = ReturnType<typeof openStore>;
 
 function openStore(environment: FrontEndEnvironment, context: ServiceContext) {
-  const products = new Products(context, environment.cacheEntries);
+  const products = new CachedProductReader(context, environment.cacheEntries);
   const read = async (): Promise<string> => JSON.stringify({ data: await products.readAll() });
   const liveCatalog = new LiveCatalog(context.host.clock, read);
   context.onDrain(() => liveCatalog.close());
-  return { products, liveCatalog, orders: new Orders(context, environment) };
+  return { products, liveCatalog, orders: new OrderServiceClient(context, environment) };
 }
 
-const buy: Handlers<typeof Toystore, { readonly state: Store }>['buy'] = (purchase, context) => {
+const buy: Handlers<typeof ToystoreApi, { readonly state: Store }>['buy'] = (purchase, context) => {
   if (purchase.name === '') throw context.fail('not_found', undefined, 'product not found');
   return context.state.orders.buy(purchase, context.request.headers['Idempotency-Key']);
 };
@@ -100,7 +100,7 @@ function followCatalog(app: FastifyInstance, { discovery, env }: ServiceContext,
     const isWildcard = env.host === '0.0.0.0' || env.host === '::';
     const address = addressOf({ host: isWildcard ? hostname() : env.host, port });
     let followed: string | undefined;
-    unwatch = discovery.watch(catalogService, (view) => {
+    unwatch = discovery.watch(catalogServiceName, (view) => {
       const [instance] = view.status === 'known' ? view.instances : [];
       if (instance === undefined || addressOf(instance) === followed) return;
       followed = addressOf(instance);

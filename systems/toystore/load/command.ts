@@ -4,13 +4,13 @@ import { loadCharts } from 'holdfast/telemetry';
 import type { LoadContext } from 'holdfast/topology';
 import { runLoad } from './load.ts';
 import { latencyByOrderProbability, latencyOverTime } from './plots.ts';
-import { hasPassed, type LoadResults, metricsOf } from './results.ts';
-import { readSettings } from './settings.ts';
+import { exportableMetricsOf, hasPassed, type LoadResults } from './results.ts';
+import { readLoadSettings } from './settings.ts';
 import { conclusionLines, resultsTable } from './summary.ts';
 
 /** `holdfast load toystore`: resolves to 0 if all guarantees held, and otherwise to 1. */
 export async function loadToystore(context: LoadContext): Promise<number> {
-  const settings = readSettings(context.options);
+  const settings = readLoadSettings(context.options);
   const folder = path.resolve(settings.folder ?? path.join(context.dataFolder, 'load/toystore'));
   // Fails early, before a run whose results could not be saved.
   mkdirSync(folder, { recursive: true });
@@ -33,7 +33,7 @@ async function writeFiles(folder: string, results: LoadResults): Promise<void> {
   const files = {
     'latency-by-p.svg': drawLineChart(latencyByOrderProbability(results)),
     'latency-over-time.svg': drawTimeline(latencyOverTime(results)),
-    'results.json': `${JSON.stringify(metricsOf(results, new Date()), undefined, 2)}\n`,
+    'results.json': `${JSON.stringify(exportableMetricsOf(results, new Date()), undefined, 2)}\n`,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
 }

@@ -1,7 +1,7 @@
 import type { Append, FinalLog } from 'holdfast/checkers';
 import type { Check, DrillContext } from 'holdfast/topology';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { logChecks, startClients } from './drill.ts';
+import { orderLogChecks, startClients } from './drill.ts';
 import { StandInStore } from './testing/store.ts';
 
 const ordered = (callMs: number, output: number): Append => ({
@@ -17,7 +17,7 @@ const holding = (replica: string, orders: number): FinalLog => ({
 
 /** Returns one line per check, such as `exactly-once: broken`. */
 function outcomes(appends: readonly Append[], finals: readonly FinalLog[]): readonly string[] {
-  return logChecks({ appends: [...appends], reads: [] }, finals, 0).map(({ name, ...check }) => {
+  return orderLogChecks({ appends: [...appends], reads: [] }, finals, 0).map(({ name, ...check }) => {
     if (check.notJudged !== undefined) return `${name}: not judged`;
     return `${name}: ${check.counterExample.length === 0 ? 'kept' : 'broken'}`;
   });

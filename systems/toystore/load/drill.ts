@@ -37,7 +37,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
       await store.close();
     },
     async check() {
-      const checks = logChecks(clientHistory, await finalLogs(replicas), firstNumber);
+      const checks = orderLogChecks(clientHistory, await finalLogs(replicas), firstNumber);
       return [...checks, await checkStock(context, replicas)];
     },
   };
@@ -51,7 +51,7 @@ const mayBeForeign =
   'it may be that order: run the drill again.';
 
 /** The log is checked up to its first violation, which names the guarantee. The others are not judged. */
-export function logChecks(
+export function orderLogChecks(
   { appends, reads }: Pick<ClientHistory, 'appends' | 'reads'>,
   finals: readonly FinalLog[],
   firstNumber: number,

@@ -22,9 +22,9 @@ export class ClientHistory {
   readonly appends: Append[] = [];
   readonly reads: NumberRead[] = [];
   /** Error responses and broken connections. */
-  readonly errors = new Violations();
+  readonly errors = new ViolationCounter();
   /** Orders that read back as something else, or not at all. */
-  readonly mismatches = new Violations();
+  readonly mismatches = new ViolationCounter();
 
   constructor(record: DrillContext['record'] = () => {}) {
     this.#record = record;
@@ -76,7 +76,7 @@ export class ClientHistory {
 }
 
 /** Counts violations and keeps the messages of the first few. */
-export class Violations {
+export class ViolationCounter {
   readonly first: string[] = [];
   count = 0;
 

@@ -9,7 +9,7 @@ import { killPeriodically } from './killer.ts';
 import { limits } from './limits.ts';
 import { Pacer } from './pacer.ts';
 import { countOrders, finalLogs } from './replicas.ts';
-import type { LoadPart, LoadResults } from './results.ts';
+import type { LoadPhase, LoadResults } from './results.ts';
 import type { LoadSettings } from './settings.ts';
 import { StoreClient } from './store-client.ts';
 
@@ -31,7 +31,7 @@ export async function runLoad(context: LoadContext, settings: LoadSettings): Pro
   const killing = new AbortController();
   const kills =
     killEveryS === undefined ? [] : killPeriodically(context, replicas, killEveryS, killing.signal);
-  const parts: LoadPart[] = [];
+  const parts: LoadPhase[] = [];
   try {
     const all = settings.chances.flatMap((chance) => frontEnds.map((frontEnd) => ({ chance, frontEnd })));
     for (const [index, part] of all.entries()) {
@@ -65,7 +65,7 @@ interface PartPlan {
   readonly count: number;
 }
 
-async function runPart(context: LoadContext, settings: LoadSettings, plan: PartPlan): Promise<LoadPart> {
+async function runPart(context: LoadContext, settings: LoadSettings, plan: PartPlan): Promise<LoadPhase> {
   const { chance, frontEnd, clientHistory, index, count } = plan;
   const { clients, requests, seconds, rate } = settings;
   const { interrupted } = context;

@@ -1,11 +1,11 @@
 import type { LogViolation } from 'holdfast/checkers';
 import type { CustomerLatencies } from './customers.ts';
-import type { Violations } from './history.ts';
+import type { ViolationCounter } from './history.ts';
 import type { ReplicaKill } from './killer.ts';
 import type { LatencySummary } from './samples.ts';
 
 /** One part of a load run, with a fixed order probability and front end. */
-export interface LoadPart extends CustomerLatencies {
+export interface LoadPhase extends CustomerLatencies {
   readonly chance: number;
   readonly cache: CacheMode;
   readonly startMs: number;
@@ -18,10 +18,10 @@ export type CacheMode = 'on' | 'off' | 'as it is';
 /** The results of a load run. Times are on this process's clock. */
 export interface LoadResults {
   readonly startMs: number;
-  readonly parts: readonly LoadPart[];
+  readonly parts: readonly LoadPhase[];
   readonly kills: readonly ReplicaKill[];
-  readonly errors: Violations;
-  readonly mismatches: Violations;
+  readonly errors: ViolationCounter;
+  readonly mismatches: ViolationCounter;
   /** The violation found in the order log, from the clients' history and the replicas' contents. */
   readonly violation: LogViolation | undefined;
   /** Replicas whose orders were compared. */
@@ -33,7 +33,7 @@ export function hasPassed({ errors, mismatches, violation }: LoadResults): boole
 }
 
 /** Returns the results for export: times in seconds from the start, latencies in milliseconds. */
-export function metricsOf(results: LoadResults, at: Date): unknown {
+export function exportableMetricsOf(results: LoadResults, at: Date): unknown {
   const { startMs, parts, kills, errors, mismatches, violation, replicas } = results;
   const sinceStartS = (ms: number): number => Math.round(ms - startMs) / 1_000;
   return {

@@ -37,7 +37,7 @@ export const loadOptions = [
 type Given = LoadContext['options'];
 
 /** Throws `invalid_argument` with a message that names the invalid option. */
-export function readSettings(given: Given): LoadSettings {
+export function readLoadSettings(given: Given): LoadSettings {
   const frontEnd = frontEndIn(given);
   if (given.requests !== undefined && given.seconds !== undefined) {
     throw wrong('--requests and --seconds both say when to end: leave one out.');

@@ -1,19 +1,19 @@
-import type { Violations } from './history.ts';
-import { hasPassed, type LoadPart, type LoadResults } from './results.ts';
+import type { ViolationCounter } from './history.ts';
+import { hasPassed, type LoadPhase, type LoadResults } from './results.ts';
 import type { LatencySummary } from './samples.ts';
 
 const columns = ['count', 'avg ms', 'p50 ms', 'p99 ms'] as const;
 const cellWidth = 8;
 
 /** Formats the results as three lines per part, which fit an 80-column terminal. */
-export function resultsTable(parts: readonly LoadPart[]): readonly string[] {
+export function resultsTable(parts: readonly LoadPhase[]): readonly string[] {
   const head = line('p', 'cache', '', columns);
   const isCompared = parts.some(({ cache }) => cache === 'off');
   const note = 'Cache off: the same again, with a front end that queries the catalog each time.';
   return [head, ...parts.flatMap(rows), ...(isCompared ? ['', note] : [])];
 }
 
-function rows({ chance, cache, lookups, orders, queries }: LoadPart): readonly string[] {
+function rows({ chance, cache, lookups, orders, queries }: LoadPhase): readonly string[] {
   return [
     line(`${chance}`, cache, 'lookups', cellsOf(lookups.summary)),
     line('', '', 'orders', cellsOf(orders.summary)),
@@ -58,7 +58,7 @@ export function conclusionLines(results: LoadResults): readonly string[] {
     if (numbered > 0) lines.push(`${counted(numbered, 'order reads', 'orders read')} back as made.`);
     if (replicas > 0) lines.push(`The ${replicas} replicas hold the same orders, once each, in order.`);
   }
-  const list = ({ first, count }: Violations, one: string, many: string): void => {
+  const list = ({ first, count }: ViolationCounter, one: string, many: string): void => {
     if (count > 0) lines.push(`${counted(count, one, many)}, the first of them:`, ...indented(first));
   };
   list(errors, 'error', 'errors');

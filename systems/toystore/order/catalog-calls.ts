@@ -1,18 +1,18 @@
 import { CallContext, type CallResponse, type RequestOptions } from 'holdfast/calls';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
-import { catalogService } from '../addresses.ts';
+import { catalogServiceName } from '../addresses.ts';
 import type { CatalogResult } from './core/events.ts';
 import { limits } from './limits.ts';
-import type { Catalog } from './order-replica.ts';
+import type { CatalogClient } from './order-replica.ts';
 
 /** Returns a client of the catalog over HTTP. It logs when the catalog stops and resumes responding. */
-export function catalogClient({ calls, host, env, log }: ServiceContext): Catalog {
+export function catalogClient({ calls, host, env, log }: ServiceContext): CatalogClient {
   let isDown = false;
 
   async function call(request: RequestOptions, traceparent?: string): Promise<CatalogResult> {
     const response = await calls
-      .request(catalogService, {
+      .request(catalogServiceName, {
         ...request,
         headers: keyHeaders(env.clusterKey),
         // A request is deduplicated by its id.

@@ -3,14 +3,14 @@ import { type ServiceProcess, type ServiceResponse, until } from 'holdfast/servi
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { limits } from '../testing/limits.ts';
-import { Toystore } from '../testing/toystore.ts';
+import { ToystoreUnderTest } from '../testing/toystore.ts';
 
 const key = { [keyHeader]: 'a-key' };
-let store: Toystore;
+let store: ToystoreUnderTest;
 let replica: ServiceProcess;
 
 beforeAll(async () => {
-  store = await Toystore.start({
+  store = await ToystoreUnderTest.start({
     toys: { Tux: 1_000, '"Lego, ""large"""': 5 },
     env: { CLUSTER_KEY: 'a-key' },
   });

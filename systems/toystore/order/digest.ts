@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
-import { type IdempotencyDigest, keyBytes } from './core/commands.ts';
+import { type IdempotencyDigest, idempotencyDigestBytes } from './core/commands.ts';
 
 /** Returns the fixed-length digest by which the log and the book store an Idempotency-Key. */
-export function digestOf(key: string): IdempotencyDigest {
-  return hash('sha256', key, 'hex').slice(0, 2 * keyBytes);
+export function idempotencyDigestOf(key: string): IdempotencyDigest {
+  return hash('sha256', key, 'hex').slice(0, 2 * idempotencyDigestBytes);
 }

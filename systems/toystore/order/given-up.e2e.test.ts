@@ -2,15 +2,15 @@ import { until } from 'holdfast/service/testing';
 import { request } from 'undici';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { limits } from '../testing/limits.ts';
-import { Toystore } from '../testing/toystore.ts';
+import { ToystoreUnderTest } from '../testing/toystore.ts';
 
 const tux = { name: 'Tux', quantity: 2 };
 const key = { 'idempotency-key': 'for long' };
 const timeout = limits.testMs;
-let store: Toystore;
+let store: ToystoreUnderTest;
 
 beforeAll(async () => {
-  store = await Toystore.start({ toys: { Tux: 100 } });
+  store = await ToystoreUnderTest.start({ toys: { Tux: 100 } });
 }, timeout);
 
 afterAll(() => store?.stop());

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { Orders } from './core/orders.ts';
+import { OrderTable } from './core/orders.ts';
 import { limits } from './limits.ts';
 import { ordersToCsv, ordersToJson } from './listing.ts';
 
 const names = ['Tux', 'Lego, large', 'The "Game"', 'two\nlines', 'two\rlines', "O'Hara; 1", 'Ärger 🐧'];
 
 function listOf(count: number) {
-  const orders = new Orders();
+  const orders = new OrderTable();
   for (let number = 0; number < count; number++) orders.add(names[number % names.length] ?? '', number + 1);
   return orders;
 }
@@ -41,7 +41,7 @@ it.each([
   ['a;=1', '"a;=1"'],
   ['Yo-yo', 'Yo-yo'],
 ])('escapes a name that a spreadsheet would evaluate: %j', (name, field) => {
-  const orders = new Orders();
+  const orders = new OrderTable();
   orders.add(name, 1);
   expect(textOf(ordersToCsv(orders.list()))).toBe(`number,name,quantity\n0,${field},1\n`);
 });

@@ -14,11 +14,11 @@ import type {
 } from './core/events.ts';
 import type { Order } from './core/orders.ts';
 import { PurchaseCoordinator } from './core/purchase-coordinator.ts';
-import { digestOf } from './digest.ts';
+import { idempotencyDigestOf } from './digest.ts';
 import { limits } from './limits.ts';
 
 /** The service that holds the stock. Its requests are idempotent. */
-export interface Catalog {
+export interface CatalogClient {
   /** `traceparent` links the request to a trace. */
   take(
     request: Extract<CatalogRequest, { kind: 'take' }>,
@@ -33,7 +33,7 @@ export type OrderLog = Pick<ReplicatedLog, 'status' | 'propose' | 'read'>;
 
 export interface OrderReplicaOptions {
   readonly clock: Clock;
-  readonly catalog: Catalog;
+  readonly catalog: CatalogClient;
   readonly log: OrderLog;
   /** The log's own state machine. */
   readonly book: OrderBook;
@@ -57,7 +57,7 @@ interface Customer {
   readonly traceparent: string | undefined;
 }
 
-export type FindResult =
+export type FindOrderResult =
   | { readonly kind: 'found'; readonly order: Order }
   | { readonly kind: 'unknown' }
   | { readonly kind: 'busy' }
@@ -106,7 +106,7 @@ export class OrderReplica {
     const input: CoordinatorInput = {
       type: 'ordered',
       ticket,
-      key: digestOf(key),
+      key: idempotencyDigestOf(key),
       name,
       quantity,
       // Use microseconds, since no log takes more than one request per microsecond.
@@ -134,7 +134,7 @@ export class OrderReplica {
   }
 
   /** Reads an order at the leader, linearizably: every order acknowledged earlier is found. */
-  find(number: number, done: (result: FindResult) => void): void {
+  find(number: number, done: (result: FindOrderResult) => void): void {
     const { log, book } = this.#options;
     log.read((outcome) => {
       if (outcome !== 'ready') {

@@ -3,7 +3,7 @@ import { unreachable } from 'holdfast/std';
 import { errorBody, refusalResponses, sendError } from '../errors.ts';
 import type { OrderResult } from './core/events.ts';
 import { limits } from './limits.ts';
-import type { FindResult, OrderLog } from './order-replica.ts';
+import type { FindOrderResult, OrderLog } from './order-replica.ts';
 
 const failures = {
   late: 'the order could not be completed in time: it was given up, and nothing was bought',
@@ -12,9 +12,9 @@ const failures = {
 } as const;
 
 /** Sends the result of a purchase or of an order query. */
-export function sendResult(
+export function sendOrderResult(
   reply: FastifyReply,
-  result: OrderResult | FindResult,
+  result: OrderResult | FindOrderResult,
   log: OrderLog,
 ): FastifyReply {
   switch (result.kind) {

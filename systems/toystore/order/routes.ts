@@ -10,9 +10,9 @@ import type { OrderBook } from './core/book.ts';
 import { limits } from './limits.ts';
 import { ordersToCsv, ordersToJson } from './listing.ts';
 import type { OrderLog, OrderReplica } from './order-replica.ts';
-import { sendResult } from './responses.ts';
+import { sendOrderResult } from './responses.ts';
 
-export interface RoutesOptions {
+export interface OrderRoutesOptions {
   readonly book: OrderBook;
   readonly log: OrderLog;
   readonly replica: OrderReplica;
@@ -26,7 +26,7 @@ interface Numbered {
 const ends = ['', '/'];
 
 /** Registers the public routes. They return this replica's view, which may lag behind the leader's. */
-export function addPublicRoutes(app: FastifyInstance, { book, log }: RoutesOptions): void {
+export function addPublicRoutes(app: FastifyInstance, { book, log }: OrderRoutesOptions): void {
   for (const end of ends) {
     app.get(`/ping${end}`, () => ({ message: 'Order service is responsive' }));
     app.get(`/leader${end}`, () => {
@@ -47,7 +47,7 @@ export function addPublicRoutes(app: FastifyInstance, { book, log }: RoutesOptio
 /** Registers the routes that only the leader serves, for the front ends. */
 export function addOrderRoutes(
   app: FastifyInstance,
-  options: RoutesOptions,
+  options: OrderRoutesOptions,
   context: ServiceContext,
 ): void {
   const { replica, log } = options;
@@ -58,12 +58,12 @@ export function addOrderRoutes(
     app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {
       const purchase = parse(Purchase, body);
       if (purchase.name.length > limits.nameCharactersMax) {
-        sendResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
+        sendOrderResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
         return;
       }
       const key = String(headers['idempotency-key'] || Buffer.from(random.bytes(16)).toString('hex'));
       const request = { ...purchase, key, timeoutMs: timeLeft(clock), traceparent: currentTraceparent() };
-      const leave = replica.order(request, (result) => sendResult(reply, result, log));
+      const leave = replica.order(request, (result) => sendOrderResult(reply, result, log));
       reply.raw.once('close', () => {
         leave();
         // End the response, so that the service counts the request as finished.
@@ -74,7 +74,7 @@ export function addOrderRoutes(
       // An impossible order number is not rejected here, because only the leader may report an order as
       // missing.
       const number = parse(OrderNumber, params.number);
-      replica.find(number, (result) => sendResult(reply, result, log));
+      replica.find(number, (result) => sendOrderResult(reply, result, log));
     });
   }
 }

@@ -1,7 +1,7 @@
 import { defineService } from 'holdfast';
 import { openLog } from 'holdfast/replicas';
 import type { ServiceDefinition } from 'holdfast/service';
-import { catalogService } from '../addresses.ts';
+import { catalogServiceName } from '../addresses.ts';
 import { errorBody } from '../errors.ts';
 import { catalogClient } from './catalog-calls.ts';
 import { OrderBook } from './core/book.ts';
@@ -20,8 +20,8 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
     name: 'toystore-order',
     errorBody,
     // The catalog has one instance, so ejecting it gains nothing.
-    upstreams: { [catalogService]: { eject: false, inFlightMax: limits.catalogInFlightMax } },
-    addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
+    upstreams: { [catalogServiceName]: { eject: false, inFlightMax: limits.catalogInFlightMax } },
+    addresses: () => ({ [catalogServiceName]: catalog === undefined ? undefined : `http://${catalog}` }),
     async http(app, context) {
       const book = new OrderBook();
       let replica: OrderReplica | undefined;

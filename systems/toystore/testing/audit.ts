@@ -1,12 +1,15 @@
 import { until } from 'holdfast/service/testing';
 import type { ConfirmedOrder, Customers } from './customers.ts';
-import type { Toystore } from './toystore.ts';
+import type { ToystoreUnderTest } from './toystore.ts';
 
 /**
  * Returns the violations found after all customers have left. Exactly the acknowledged orders must exist, all
  * replicas must agree, and the stock taken must equal the orders.
  */
-export async function auditOrders(store: Toystore, { bought, puzzled }: Customers): Promise<string[]> {
+export async function auditOrders(
+  store: ToystoreUnderTest,
+  { bought, puzzled }: Customers,
+): Promise<string[]> {
   const [csv = ''] = await store.exports();
   const given = [...bought].sort((one, other) => one.number - other.number);
   const expected = given.map(({ number, name, quantity }) => `${number},${name},${quantity}\n`).join('');
@@ -18,7 +21,7 @@ export async function auditOrders(store: Toystore, { bought, puzzled }: Customer
   return [...problems, ...(await lostOrders(store, given)), ...(await stockProblems(store, given))];
 }
 
-async function lostOrders(store: Toystore, bought: readonly ConfirmedOrder[]): Promise<string[]> {
+async function lostOrders(store: ToystoreUnderTest, bought: readonly ConfirmedOrder[]): Promise<string[]> {
   const problems: string[] = [];
   for (const order of bought) {
     const { body } = await store.frontEnd.ask('GET', `/orders/${order.number}`);
@@ -29,7 +32,10 @@ async function lostOrders(store: Toystore, bought: readonly ConfirmedOrder[]): P
 }
 
 /** The stock of abandoned orders may take a moment to be released. */
-async function stockProblems(store: Toystore, bought: readonly ConfirmedOrder[]): Promise<string[]> {
+async function stockProblems(
+  store: ToystoreUnderTest,
+  bought: readonly ConfirmedOrder[],
+): Promise<string[]> {
   let problems: string[] = [];
   const addsUp = async (): Promise<boolean> => {
     problems = [];

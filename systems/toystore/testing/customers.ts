@@ -1,5 +1,5 @@
 import { describeError, must, Prng } from 'holdfast/std';
-import type { Toystore } from './toystore.ts';
+import type { ToystoreUnderTest } from './toystore.ts';
 
 export interface ConfirmedOrder {
   readonly number: number;
@@ -18,12 +18,12 @@ export class Customers {
   readonly puzzled: string[] = [];
   /** The highest latency of any purchase. */
   longestMs = 0;
-  readonly #store: Toystore;
+  readonly #store: ToystoreUnderTest;
   readonly #toys: readonly string[];
   readonly #work: Promise<unknown>;
   #isOver = false;
 
-  constructor(store: Toystore, toys: readonly string[], count = 5) {
+  constructor(store: ToystoreUnderTest, toys: readonly string[], count = 5) {
     this.#store = store;
     this.#toys = toys;
     this.#work = Promise.all(Array.from({ length: count }, (_, index) => this.#buy(new Prng(index))));

@@ -23,7 +23,7 @@ export interface ToystoreOptions {
 const ids = [1, 2, 3];
 
 /** A whole toy store, each part a process: the catalog, three order replicas and a front end. */
-export class Toystore {
+export class ToystoreUnderTest {
   readonly catalog: CatalogProcess;
   /** The replicas in order of id, from 1. */
   readonly replicas: readonly ServiceProcess[];
@@ -43,7 +43,7 @@ export class Toystore {
   }
 
   /** Resolves when the store accepts orders. */
-  static async start({ toys, env = {}, machines = [] }: ToystoreOptions = {}): Promise<Toystore> {
+  static async start({ toys, env = {}, machines = [] }: ToystoreOptions = {}): Promise<ToystoreUnderTest> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-'));
     const [shelf, till] = machines.slice(ids.length);
     const catalog = await CatalogProcess.start({
@@ -74,7 +74,7 @@ export class Toystore {
       machine: till,
       env: places,
     });
-    const store = new Toystore(catalog, replicas, frontEnd, folder);
+    const store = new ToystoreUnderTest(catalog, replicas, frontEnd, folder);
     await Promise.all([...replicas, frontEnd].map((each) => each.start()));
     await until(async () => (await store.leader()) !== undefined, 'the order replicas have a leader');
     return store;

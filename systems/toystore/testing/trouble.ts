@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ServiceProcess } from 'holdfast/service/testing';
 import { must, type Prng } from 'holdfast/std';
-import type { Toystore } from './toystore.ts';
+import type { ToystoreUnderTest } from './toystore.ts';
 
 /** The share of faults that hit the leader, whose loss stalls all clients. */
 const leaderShare = 0.7;
@@ -16,7 +16,7 @@ export interface FaultInjectionOptions {
 
 /** Periodically injects a fault into one replica at a time. Resolves to how often it hit the leader. */
 export async function injectFaultsPeriodically(
-  store: Toystore,
+  store: ToystoreUnderTest,
   options: FaultInjectionOptions,
 ): Promise<number> {
   const { prng, forMs, everyMs, befall } = options;

@@ -5,11 +5,11 @@ import { setTimeout } from 'node:timers/promises';
 import { type ServiceProcess, until } from 'holdfast/service/testing';
 import { Network } from 'holdfast/service/testing/netns';
 import { limits } from './limits.ts';
-import { Toystore, type ToystoreOptions } from './toystore.ts';
+import { type ToystoreOptions, ToystoreUnderTest } from './toystore.ts';
 
 /** A toy store with each process in its own network namespace, whose link a test can take down. */
 export class NamespacedToystore {
-  readonly store: Toystore;
+  readonly store: ToystoreUnderTest;
   readonly #network: Network;
   readonly #folder: string;
 
@@ -18,7 +18,7 @@ export class NamespacedToystore {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-netns-'));
     const network = await Network.create({ folder, machines: 5, port: 8100 });
     try {
-      const store = await Toystore.start({ ...options, machines: network.machines });
+      const store = await ToystoreUnderTest.start({ ...options, machines: network.machines });
       return new NamespacedToystore(store, network, folder);
     } catch (error) {
       await network.close();
@@ -27,7 +27,7 @@ export class NamespacedToystore {
     }
   }
 
-  private constructor(store: Toystore, network: Network, folder: string) {
+  private constructor(store: ToystoreUnderTest, network: Network, folder: string) {
     this.store = store;
     this.#network = network;
     this.#folder = folder;

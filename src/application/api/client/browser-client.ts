@@ -4,7 +4,7 @@ import { browserLimits } from '../limits.ts';
 import { type JsonSchema, jsonSchemaOf } from '../openapi/json-schema.ts';
 import { clientMethodsOf, fromFetchResponse, type OutgoingRequest, type ReceivedResponse } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
-import type { TransportCheck } from './request.ts';
+import type { InputEncodingCheck } from './request.ts';
 
 type Headers = Readonly<Record<string, string | undefined>>;
 
@@ -23,7 +23,6 @@ export type FetchClient<A extends Api> = ClientOf<A, FetchCallOptions>;
 /** Creates a typed client that uses `fetch`. It retries a request that fails in transit, if that is safe. */
 export function createFetchClient<A extends Api>(api: A, given: FetchClientOptions = {}): FetchClient<A> {
   const { baseUrl = '', headers: common, credentials = 'same-origin', fetch: request = fetch } = given;
-  const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
 
   const send = async (
     outgoing: OutgoingRequest,
@@ -94,7 +93,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
 }
 
 /** A field is safe to send as URL text if its schema names exactly one type, and the value has that type. */
-const urlCheck: TransportCheck['urlCheck'] = (schema) => {
+const urlCheck: InputEncodingCheck['urlCheck'] = (schema) => {
   const { properties } = jsonSchemaOf(schema, 'input') ?? {};
 
   const isUnambiguous = (value: unknown, { type, items }: JsonSchema = {}): boolean => {
@@ -109,3 +108,5 @@ const urlCheck: TransportCheck['urlCheck'] = (schema) => {
   return (fields) =>
     Object.entries(fields).every(([name, value]) => isUnambiguous(value, properties?.[name]));
 };
+
+const pause = (delayMs: number): Promise<unknown> => new Promise((resolve) => setTimeout(resolve, delayMs));

@@ -1,5 +1,5 @@
 import type { DecodedOutput, InputOf, OutputOf } from '../../../foundation/schema/index.ts';
-import type { Api, DataOf, Operation } from '../contract.ts';
+import type { Api, FailureDataOf, Operation } from '../contract.ts';
 import type { ApiError } from '../errors.ts';
 
 /** The call options that both the browser's client and a service's client accept. */
@@ -26,14 +26,17 @@ export interface FetchCallOptions {
  * const explain = (error: ErrorOf<typeof Payments.operations.charge>) => `At most ${error.data.limit}`;
  */
 export type ErrorOf<Op extends Operation> = {
-  [Reason in keyof Op['errors'] & string]: ApiError<Reason, DecodedOutput<DataOf<Op['errors'][Reason]>>>;
+  [Reason in keyof Op['errors'] & string]: ApiError<
+    Reason,
+    DecodedOutput<FailureDataOf<Op['errors'][Reason]>>
+  >;
 }[keyof Op['errors'] & string];
 
 type ValueOf<Op extends Operation> = Op extends { readonly download: object }
   ? Response | (Op extends { readonly output: object } ? DecodedOutput<Op['output']> : never)
   : DecodedOutput<Op['output']>;
 
-export type Result<Op extends Operation> =
+export type OperationResult<Op extends Operation> =
   | { readonly ok: true; readonly value: ValueOf<Op>; readonly error?: undefined }
   | { readonly ok: false; readonly error: ErrorOf<Op> };
 
@@ -59,11 +62,11 @@ type Arguments<Op extends Operation, Options> = Op extends { readonly upload: ob
   ? [input: InputOf<Op['input']>, options: OptionsOf<Op, Options>]
   : [input: InputOf<Op['input']>, options?: OptionsOf<Op, Options>];
 
-export interface Call<Op extends Operation, Options> {
+export interface OperationMethod<Op extends Operation, Options> {
   /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */
   (...given: Arguments<Op, Options>): Promise<ValueOf<Op>>;
   /** The same call, but a declared failure is returned, with its type. */
-  result(...given: Arguments<Op, Options>): Promise<Result<Op>>;
+  result(...given: Arguments<Op, Options>): Promise<OperationResult<Op>>;
   /** The same call, but it also returns the status and the headers. */
   response(...given: Arguments<Op, Options>): Promise<SuccessfulResponse<Op>>;
 }
@@ -71,5 +74,5 @@ export interface Call<Op extends Operation, Options> {
 export type ClientOf<A extends Api, Options> = {
   readonly [Name in keyof A['operations']]: A['operations'][Name] extends { readonly stream: infer Item }
     ? (...given: Arguments<A['operations'][Name], Options>) => AsyncGenerator<DecodedOutput<Item>, void>
-    : Call<A['operations'][Name], Options>;
+    : OperationMethod<A['operations'][Name], Options>;
 };

@@ -4,8 +4,8 @@ import type { Api, Binding } from '../contract.ts';
 import { ApiError, errorFromResponse } from '../errors.ts';
 import { urlTextOf } from '../url.ts';
 import type { FetchCallOptions } from './call-types.ts';
-import { requestWriter, type TransportCheck } from './request.ts';
-import { readStream } from './stream-reader.ts';
+import { createRequestWriter, type InputEncodingCheck } from './request.ts';
+import { readOperationStream } from './stream-reader.ts';
 
 export interface OutgoingRequest {
   readonly binding: Binding;
@@ -26,7 +26,7 @@ export interface ReceivedResponse {
 }
 
 /** How requests are sent. The client of a service and the client of a browser each have their own. */
-export interface Transport<Options> extends TransportCheck {
+export interface ApiClientTransport<Options> extends InputEncodingCheck {
   send(request: OutgoingRequest, options: Options | undefined): Promise<ReceivedResponse>;
   pause(delayMs: number): Promise<unknown>;
 }
@@ -55,7 +55,7 @@ const accept = `application/json, ${envelopeType}`;
 /** Makes the methods of a typed client. */
 export function clientMethodsOf<Options extends FetchCallOptions>(
   api: Api,
-  transport: Transport<Options>,
+  transport: ApiClientTransport<Options>,
 ): object {
   const methods = api.bindings.map((binding) => [binding.name, methodOf(api, binding, transport)]);
   return Object.fromEntries(methods);
@@ -64,10 +64,10 @@ export function clientMethodsOf<Options extends FetchCallOptions>(
 function methodOf<Options extends FetchCallOptions>(
   api: Api,
   binding: Binding,
-  transport: Transport<Options>,
+  transport: ApiClientTransport<Options>,
 ): object {
   const { operation } = binding;
-  const write = requestWriter(binding, api.bindings, transport);
+  const write = createRequestWriter(binding, api.bindings, transport);
 
   const open = async (
     input: unknown,
@@ -96,18 +96,17 @@ function methodOf<Options extends FetchCallOptions>(
 
   if (operation.stream) {
     const items = (input: unknown, options?: Options) =>
-      readStream(api, binding, (after) => open(input, options, after), transport.pause, options?.signal);
+      readOperationStream(
+        api,
+        binding,
+        (after) => open(input, options, after),
+        transport.pause,
+        options?.signal,
+      );
     return items;
   }
 
-  const read = async (received: ReceivedResponse): Promise<unknown> => {
-    const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
-    if (operation.download && !isJson) return received.fetched;
-    if (!operation.output || received.status === 204) return undefined;
-
-    return decodeOutput(operation.output, await received.json());
-  };
-
+  const read = (received: ReceivedResponse): Promise<unknown> => readOutput(binding, received);
   const call = (input: unknown, options?: Options): Promise<unknown> => open(input, options).then(read);
 
   const response = async (input: unknown, options?: Options): Promise<unknown> => {
@@ -142,4 +141,12 @@ function headersOf(
     headers[name.toLowerCase()] = urlTextOf(json);
   }
   return headers;
+}
+
+async function readOutput({ operation }: Binding, received: ReceivedResponse): Promise<unknown> {
+  const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
+  if (operation.download && !isJson) return received.fetched;
+  if (!operation.output || received.status === 204) return undefined;
+
+  return decodeOutput(operation.output, await received.json());
 }

@@ -1,4 +1,4 @@
-import { currentKey } from '../../../foundation/cluster-key/index.ts';
+import { currentClusterKey } from '../../../foundation/cluster-key/index.ts';
 import {
   firstDifferingField,
   type Schema,
@@ -9,11 +9,11 @@ import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../../network/calls/index.ts';
 import { type Api, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
-import { urlReader } from '../url.ts';
+import { createUrlReader } from '../url.ts';
 import { type AnyUser, operationHeader, userHeader } from '../wire.ts';
 import { clientMethodsOf, fromFetchResponse, type OutgoingRequest, type ReceivedResponse } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
-import type { TransportCheck } from './request.ts';
+import type { InputEncodingCheck } from './request.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
 export type Send = (service: string, request: RequestOptions) => Promise<ReceivedResponse>;
@@ -53,7 +53,7 @@ export function createClient<A extends Api>(
 
     if (clusterKey !== undefined) {
       const needsKey = user !== undefined || !binding.isPublic;
-      if (needsKey) headers[keyHeader] = currentKey(clusterKey);
+      if (needsKey) headers[keyHeader] = currentClusterKey(clusterKey);
 
       // Only clients inside the cluster send this header. The gateway would drop it, and a browser would need
       // a preflight for it.
@@ -119,8 +119,8 @@ async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Prom
  * the service would otherwise read a different value, which matters because older services do not know that
  * parameter.
  */
-const urlCheck: TransportCheck['urlCheck'] = (schema, isPartial) => {
-  const read = urlReader(schema, isPartial);
+const urlCheck: InputEncodingCheck['urlCheck'] = (schema, isPartial) => {
+  const read = createUrlReader(schema, isPartial);
   return (fields, texts) =>
     read(texts).every((each) => firstDifferingField(fields, each, false) === undefined);
 };

@@ -22,7 +22,7 @@ type Fields = Readonly<Record<string, unknown>>;
  * Decides whether the service will decode the same value that the client encodes. The browser's
  * implementation is smaller, and returns false when it is unsure.
  */
-export interface TransportCheck {
+export interface InputEncodingCheck {
   /** Whether `json` may stand for an input that JSON cannot represent in full. */
   acceptsLossy?(schema: Schema, input: unknown, json: unknown): Promise<boolean>;
   /**
@@ -36,17 +36,17 @@ export interface TransportCheck {
  * Returns a function that writes the input of an operation as a request. It rejects with `InvalidInput` if
  * the handler would get another value.
  */
-export function requestWriter(
+export function createRequestWriter(
   binding: Binding,
   bindings: readonly Binding[],
-  check: TransportCheck,
+  check: InputEncodingCheck,
 ): (input: unknown) => Encoded | Promise<Encoded> {
   const { path, params, hasBody, operation } = binding;
   const schema = operation.input;
   if (schema === undefined) return () => ({ path });
 
   const rivals = bindings.filter((other) => other !== binding && other.method === binding.method);
-  let isUnambiguous: ReturnType<TransportCheck['urlCheck']> | undefined;
+  let isUnambiguous: ReturnType<InputEncodingCheck['urlCheck']> | undefined;
 
   const toUrl = (json: unknown): Encoded => {
     isUnambiguous ??= check.urlCheck(schema, hasBody);

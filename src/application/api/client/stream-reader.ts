@@ -12,7 +12,7 @@ const heartbeatEvent = ': alive';
  * Reads server-sent events, but only in the form that stream-writer.ts writes. If the operation has a cursor,
  * an interrupted stream is resumed after its last item. Nothing is read before the consumer asks for an item.
  */
-export async function* readStream(
+export async function* readOperationStream(
   api: Api,
   binding: Binding,
   open: (after: string | undefined) => Promise<ReceivedResponse>,

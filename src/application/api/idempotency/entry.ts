@@ -5,7 +5,7 @@ import type { EndpointResponse } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 
 /** One request to an operation that has an idempotency key. */
-export interface KeyedRequest {
+export interface IdempotentRequest {
   readonly operation: string;
   readonly user: string | undefined;
   /** Undefined if the service has no `idempotencyScope`, and null if this request is outside any scope. */
@@ -19,7 +19,7 @@ export interface KeyedRequest {
   readonly comparesInput: boolean;
 }
 
-export interface IdempotencyEntry extends KeyedRequest {
+export interface IdempotencyEntry extends IdempotentRequest {
   readonly id: string;
   readonly fingerprint: string;
   /** The key for the calls that the handler makes. */
@@ -37,7 +37,7 @@ export interface IdempotencyRow {
  */
 type StoredResponse = EndpointResponse & { readonly cookiesFingerprint?: string | undefined };
 
-export function idempotencyEntryOf(service: string, request: KeyedRequest): IdempotencyEntry {
+export function idempotencyEntryOf(service: string, request: IdempotentRequest): IdempotencyEntry {
   const { operation, user, scope, key, input } = request;
   const isKey = (typeof key === 'string' && key !== '') || Number.isFinite(key);
   if (!isKey || String(key).length > limits.idempotencyKeyLengthMax) {

@@ -11,13 +11,13 @@ import {
 } from '../../../storage/database/index.ts';
 import type { EndpointResponse, ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import type { Once } from '../server/context.ts';
+import type { CallOnceAcrossRetries } from '../server/context.ts';
 import {
   encodeResponse,
   type IdempotencyEntry,
   type IdempotencyRow,
+  type IdempotentRequest,
   idempotencyEntryOf,
-  type KeyedRequest,
   matchStoredResponse,
 } from './entry.ts';
 import { inLazyTransaction } from './lazy-transaction.ts';
@@ -33,13 +33,13 @@ const migrations: Migrations = [
 type Tx = Transaction<AnyTables>;
 
 /** The extra context that a handler gets if its operation has an idempotency key. */
-export interface KeyedContext {
+export interface IdempotentHandlerContext {
   readonly tx: Tx;
   readonly idempotencyKey: string;
-  readonly once?: Once;
+  readonly once?: CallOnceAcrossRetries;
 }
 
-type Work = (context: KeyedContext) => Promise<EndpointResponse>;
+type Work = (context: IdempotentHandlerContext) => Promise<EndpointResponse>;
 
 /** Returns the response for a declared failure, and rejects for any other error. */
 type Failed = (error: unknown) => Promise<EndpointResponse>;
@@ -73,7 +73,7 @@ export class IdempotencyStore {
    * Runs `work` in a transaction unless the key has a response. Rejects with `already_exists` if its input
    * was different.
    */
-  async byInput(request: KeyedRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
+  async byInput(request: IdempotentRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
     const entry = idempotencyEntryOf(this.#service, request);
     const unscoped = await this.#storedWithoutScope(entry);
     if (unscoped !== undefined) return this.#whenDurable(unscoped);
@@ -87,7 +87,7 @@ export class IdempotencyStore {
   /**
    * Like `byInput`, except that the key is optional, and the transaction begins when `work` first uses it.
    */
-  async byHeader(request: KeyedRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
+  async byHeader(request: IdempotentRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
     if (request.key === undefined) return this.#withoutKey(request, work).catch(failed);
 
     // The IETF draft writes the key in quotes.
@@ -120,7 +120,7 @@ export class IdempotencyStore {
     }
   }
 
-  #withoutKey({ operation: kind }: KeyedRequest, work: Work): Promise<EndpointResponse> {
+  #withoutKey({ operation: kind }: IdempotentRequest, work: Work): Promise<EndpointResponse> {
     const idempotencyKey = Buffer.from(this.#context.host.random.bytes(24)).toString('base64url');
     return inLazyTransaction(this.#context, { kind }, (tx, once) => work({ tx, idempotencyKey, once }));
   }

@@ -2,7 +2,7 @@ import { after } from '../../../foundation/host/index.ts';
 import type { AnyTables, Queryable, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import type { Once } from '../server/context.ts';
+import type { CallOnceAcrossRetries } from '../server/context.ts';
 
 /**
  * Runs a handler whose transaction begins only when it first uses `tx`, so that it holds no lock or
@@ -12,7 +12,7 @@ import type { Once } from '../server/context.ts';
 export function inLazyTransaction<T>(
   { database, host: { clock, random } }: ServiceContext,
   { kind, first }: { readonly kind: string; first?(tx: Queryable): Promise<void> },
-  handler: (tx: Transaction<AnyTables>, once: Once) => Promise<T>,
+  handler: (tx: Transaction<AnyTables>, once: CallOnceAcrossRetries) => Promise<T>,
 ): Promise<T> {
   const results = new Map<string, Promise<unknown>>();
   let startedAtMs = 0;
@@ -37,7 +37,7 @@ export function inLazyTransaction<T>(
 /**
  * Creates the `once` function for one run of a handler. `results` is shared by all runs of the same request.
  */
-function onceWith(results: Map<string, Promise<unknown>>): Once {
+function onceWith(results: Map<string, Promise<unknown>>): CallOnceAcrossRetries {
   const used = new Set<string>();
 
   return async <T>(name: string, call: () => T | Promise<T>): Promise<T> => {

@@ -1,7 +1,14 @@
 import type { Binding } from '../contract.ts';
 import { isEmptyTextAnEmptyList } from '../url.ts';
 import type { OpenApiComponent } from './components.ts';
-import { arraySchemaOf, choicesOf, fieldsOf, isFile, type JsonSchema, jsonTypesOf } from './json-schema.ts';
+import {
+  arraySchemaOf,
+  isFileSchema,
+  type JsonSchema,
+  jsonTypesOf,
+  schemaAlternativesOf,
+  schemaFieldsOf,
+} from './json-schema.ts';
 
 // Generated clients can put a scalar, a list of scalars or a flat object in a URL. They fail on any other
 // value or garble it, so such a value is described as JSON text, which the service also accepts.
@@ -9,12 +16,12 @@ import { arraySchemaOf, choicesOf, fieldsOf, isFile, type JsonSchema, jsonTypesO
 const text = { type: 'string' };
 
 /** Describes where the fields of an operation's input are. */
-export function describeInput(
+export function describeOpenApiInput(
   { params, hasBody, operation }: Binding,
   { reference, schema, root }: OpenApiComponent,
 ): { parameters?: object[]; requestBody?: object } {
-  const fields = fieldsOf(schema, root);
-  const hasFiles = operation.form && [...fields.values()].some((field) => isFile(field.schema, root));
+  const fields = schemaFieldsOf(schema, root);
+  const hasFiles = operation.form && [...fields.values()].some((field) => isFileSchema(field.schema, root));
 
   // Only one media type is listed, because with two the generator orval sends no Content-Type.
   const mediaType = hasFiles ? 'multipart/form-data' : 'application/json';
@@ -38,7 +45,7 @@ export function describeInput(
     return { parameters: [...inPath, ...queryParameters] };
   }
 
-  const branches = choicesOf(schema, root).filter(({ type }) => type !== 'null');
+  const branches = schemaAlternativesOf(schema, root).filter(({ type }) => type !== 'null');
   const rests = branches.map(({ properties = {}, required = [], ...own }) => ({
     ...own,
     properties: Object.fromEntries(Object.entries(properties).filter(([name]) => !params.includes(name))),
@@ -75,7 +82,7 @@ function inQuery(
 function spellingOf(schema: JsonSchema, root: JsonSchema): object {
   const types = jsonTypesOf(schema, root);
   const list = arraySchemaOf(schema, root);
-  const withoutNull = choicesOf(schema, root).filter(({ type }) => type !== 'null');
+  const withoutNull = schemaAlternativesOf(schema, root).filter(({ type }) => type !== 'null');
 
   if (list !== undefined) {
     const { items, prefixItems = [] } = list;

@@ -40,7 +40,7 @@ export function resolveReference(schema: JsonSchema, root: JsonSchema): JsonSche
 }
 
 /** The alternatives of a schema: its unions flattened, and the objects of an intersection merged. */
-export function choicesOf(
+export function schemaAlternativesOf(
   schema: JsonSchema,
   root: JsonSchema,
   outer: readonly JsonSchema[] = [],
@@ -49,7 +49,7 @@ export function choicesOf(
   const isRecursive = outer.includes(own);
   if (isRecursive) return [];
 
-  const inner = (each: JsonSchema): JsonSchema[] => choicesOf(each, root, [...outer, own]);
+  const inner = (each: JsonSchema): JsonSchema[] => schemaAlternativesOf(each, root, [...outer, own]);
   const merge = (left: JsonSchema, right: JsonSchema): JsonSchema => ({
     ...left,
     ...right,
@@ -67,14 +67,14 @@ export function choicesOf(
 
 /** The JSON types that a schema accepts; `any` if it does not say. */
 export function jsonTypesOf(schema: JsonSchema, root: JsonSchema): string[] {
-  return choicesOf(schema, root).flatMap((choice) => {
+  return schemaAlternativesOf(schema, root).flatMap((choice) => {
     const values = 'const' in choice ? [choice.const] : choice.enum;
     return choice.type ?? values?.map((each) => (each === null ? 'null' : typeof each)) ?? 'any';
   });
 }
 
 export const arraySchemaOf = (schema: JsonSchema, root: JsonSchema): JsonSchema | undefined =>
-  choicesOf(schema, root).find(({ type }) => type === 'array');
+  schemaAlternativesOf(schema, root).find(({ type }) => type === 'array');
 
 export interface SchemaField {
   readonly schema: JsonSchema;
@@ -83,8 +83,8 @@ export interface SchemaField {
 }
 
 /** The fields of an object, or of a union of objects. */
-export function fieldsOf(schema: JsonSchema, root: JsonSchema): Map<string, SchemaField> {
-  const branches = choicesOf(schema, root).filter(({ type }) => type !== 'null');
+export function schemaFieldsOf(schema: JsonSchema, root: JsonSchema): Map<string, SchemaField> {
+  const branches = schemaAlternativesOf(schema, root).filter(({ type }) => type !== 'null');
   const names = new Set(branches.flatMap(({ properties = {} }) => Object.keys(properties)));
 
   const fieldOf = (name: string): SchemaField => {
@@ -100,7 +100,7 @@ export function fieldsOf(schema: JsonSchema, root: JsonSchema): Map<string, Sche
 }
 
 /** Whether the schema describes a file or a list of files. A file's `anyOf` lists its media types. */
-export const isFile = (schema: JsonSchema, root: JsonSchema): boolean => {
+export const isFileSchema = (schema: JsonSchema, root: JsonSchema): boolean => {
   const isBinary = (each: JsonSchema): boolean =>
     resolveReference(each, root).format === 'binary' || (each.anyOf ?? []).some(isBinary);
   return isBinary(arraySchemaOf(schema, root)?.items || schema);

@@ -2,7 +2,7 @@ import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
 import { OpenApiComponents } from './components.ts';
 import { type DescribeSchema, errorSchema } from './fragments.ts';
-import { describeRequest } from './request.ts';
+import { describeOpenApiRequest } from './request.ts';
 import { describeErrorResponses, describeSuccessResponses } from './responses.ts';
 
 export interface OpenApiOptions {
@@ -72,7 +72,7 @@ export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Rec
         tags: [api.name],
         ...(summary !== undefined && { summary }),
         security: securityOf(api, binding),
-        ...describeRequest(binding, describe),
+        ...describeOpenApiRequest(binding, describe),
         responses: {
           ...describeSuccessResponses(binding.operation, describe),
           ...describeErrorResponses(api, binding, describe, ownError),

@@ -2,12 +2,12 @@ import type { Schema } from '../../../foundation/schema/index.ts';
 import type { Binding, FileLimits } from '../contract.ts';
 import { limits } from '../limits.ts';
 import { type DescribeSchema, describeFileBody, describeParameters, stringSchema } from './fragments.ts';
-import { describeInput } from './input.ts';
+import { describeOpenApiInput } from './input.ts';
 
 /** The `parameters` and the `requestBody` of an operation in OpenAPI. */
-export function describeRequest(binding: Binding, describe: DescribeSchema): object {
+export function describeOpenApiRequest(binding: Binding, describe: DescribeSchema): object {
   const { input, headers, cookies, upload, rawBody, idempotencyKey, cursor } = binding.operation;
-  const described = input ? describeInput(binding, describe(input, 'input', 'input')) : {};
+  const described = input ? describeOpenApiInput(binding, describe(input, 'input', 'input')) : {};
 
   const parametersIn = (place: string, schema: Schema | undefined): object[] => {
     if (!schema) return [];

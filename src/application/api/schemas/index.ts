@@ -1,2 +1,8 @@
 // For code that generates inputs from contracts.
-export { choicesOf, fieldsOf, isFile, type JsonSchema, jsonSchemaOf } from '../openapi/json-schema.ts';
+export {
+  isFileSchema,
+  type JsonSchema,
+  jsonSchemaOf,
+  schemaAlternativesOf,
+  schemaFieldsOf,
+} from '../openapi/json-schema.ts';

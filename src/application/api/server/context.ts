@@ -1,6 +1,6 @@
 import type { InputOf, OutputOf } from '../../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
-import type { Api, DataOf, Operation } from '../contract.ts';
+import type { Api, FailureDataOf, Operation } from '../contract.ts';
 import type { ApiError } from '../errors.ts';
 import type { User } from '../wire.ts';
 import type { Download } from './download.ts';
@@ -30,7 +30,7 @@ type FailArguments<Data> = [Data] extends [object]
  * Makes a call only in the first run of a handler. When a conflict makes the handler run again, it gets the
  * same result or error. `call` must not use `tx`, and each call of a handler needs its own name.
  */
-export type Once = <T>(name: string, call: () => T | Promise<T>) => Promise<T>;
+export type CallOnceAcrossRetries = <T>(name: string, call: () => T | Promise<T>) => Promise<T>;
 
 /** What a handler gets in addition to the service's context. */
 export type OperationContext<Op extends Operation, Tables = AnyTables, Who = User> = {
@@ -42,7 +42,7 @@ export type OperationContext<Op extends Operation, Tables = AnyTables, Who = Use
   /** Creates one of the operation's declared errors, to be thrown. */
   fail<Reason extends keyof Op['errors'] & string>(
     reason: Reason,
-    ...rest: FailArguments<DataOf<Op['errors'][Reason]>>
+    ...rest: FailArguments<FailureDataOf<Op['errors'][Reason]>>
   ): ApiError;
   readonly request: RequestOf<Op>;
   readonly response: OperationResponse<Op['status'] extends readonly (infer Each)[] ? Each : Op['status']>;
@@ -58,7 +58,7 @@ export type OperationContext<Op extends Operation, Tables = AnyTables, Who = Use
     readonly idempotencyKey: string;
   }
 > &
-  (Op extends { readonly idempotencyKey: 'header' } ? { readonly once: Once } : unknown) &
+  (Op extends { readonly idempotencyKey: 'header' } ? { readonly once: CallOnceAcrossRetries } : unknown) &
   With<Op, 'upload', Lasting & { readonly file: Upload }> &
   With<Op, 'download', Lasting> &
   With<Op, 'abortable', Lasting> &
@@ -100,14 +100,14 @@ export type Authorizers<A extends Api, Who> = {
 export type Handlers<A extends Api, Context, Tables = AnyTables, Who = User, Hidden = never> = {
   readonly [Name in keyof A['operations']]: (
     input: OutputOf<A['operations'][Name]['input']>,
-    context: Context & Without<OperationContext<A['operations'][Name], Tables, Who>, Hidden>,
+    context: Context & OmitIfPresent<OperationContext<A['operations'][Name], Tables, Who>, Hidden>,
   ) => Returned<A['operations'][Name]>;
 };
 
-export type Without<T, Hidden> = [keyof T & Hidden] extends [never] ? T : Omit<T, keyof T & Hidden>;
+export type OmitIfPresent<T, Hidden> = [keyof T & Hidden] extends [never] ? T : Omit<T, keyof T & Hidden>;
 
 /** The response of the handler, or of its declared failure. Middleware must return it. */
-export interface Outcome<Added = unknown> {
+export interface MiddlewareOutcome<Added = unknown> {
   readonly status: number;
   /** Never set at run time. The field only carries the type of what the middleware has added. */
   readonly added?: Added;
@@ -127,7 +127,7 @@ export interface MiddlewareContext<Who = User> {
 }
 
 /** Runs the remaining middleware and the handler, whose contexts get the members of `added`. */
-export type Next = <Added extends object = object>(added?: Added) => Promise<Outcome<Added>>;
+export type Next = <Added extends object = object>(added?: Added) => Promise<MiddlewareOutcome<Added>>;
 
 /**
  * Wraps every handler of a service. What it passes to `next` is added to the handler's context.
@@ -141,7 +141,7 @@ export type Next = <Added extends object = object>(added?: Added) => Promise<Out
 export type Middleware<Context = MiddlewareContext, Added = unknown> = (
   context: Context,
   next: Next,
-) => Promise<Outcome<Added>>;
+) => Promise<MiddlewareOutcome<Added>>;
 
 /** A list of middleware. The types track what the first four entries add to the context. */
 export type MiddlewareChain<Context, A1, A2, A3, A4> = readonly [

@@ -4,7 +4,7 @@ import type { EndpointResponse } from '../../service/index.ts';
 import { type Binding, failureDataSchemaOf } from '../contract.ts';
 import { type ApiError, InvalidInput, receivedErrorSchemas, statusAndCodeOf } from '../errors.ts';
 import type { ErrorEnvelope } from '../wire.ts';
-import { hideForeignError } from './foreign-errors.ts';
+import { maskUpstreamError } from './foreign-errors.ts';
 
 export const errorResponse = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
   status,
@@ -34,7 +34,7 @@ export async function declaredFailureResponse(binding: Binding, error: unknown):
   const isUpstream401 =
     error instanceof HoldfastError && error.answered && error.code === 'unauthenticated';
   const isRejectedCall = error instanceof InvalidInput || isUpstream401;
-  if (!isRejectedCall) throw hideForeignError(error);
+  if (!isRejectedCall) throw maskUpstreamError(error);
 
   // The error is wrapped, because this operation's caller is not at fault and must not receive the 400 or 401
   // of a downstream call.

@@ -4,7 +4,7 @@
 /** Maps the signal of each open stream to the listener to call if the stream turns out to be a feed. */
 const streams = new WeakMap<AbortSignal, () => void>();
 
-export const onFeed = (signal: AbortSignal, listener: () => void): void =>
+export const onMarkedAsFeed = (signal: AbortSignal, listener: () => void): void =>
   void streams.set(signal, listener);
 
 /** Does nothing for a signal that is not a stream's. */

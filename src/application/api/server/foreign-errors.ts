@@ -23,7 +23,7 @@ const sdkClassNames: ReadonlySet<string> = new Set(['PostmarkError']);
  * Wraps an error that reports another server's response, so that it is logged and becomes a 500. Its status
  * and message are about this service's own request, and may quote its credentials.
  */
-export function hideForeignError(error: unknown): unknown {
+export function maskUpstreamError(error: unknown): unknown {
   const fields: Record<string, unknown> = Object(error);
   // An error without a status code needs no wrapping, because it is never shown to the client.
   const wouldBeShown = typeof fields.statusCode === 'number' && !(error instanceof HoldfastError);

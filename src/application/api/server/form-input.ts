@@ -1,26 +1,26 @@
 import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
-import { arraySchemaOf, fieldsOf, jsonSchemaOf } from '../openapi/json-schema.ts';
-import { jsonInputParameter, urlReader } from '../url.ts';
+import { arraySchemaOf, jsonSchemaOf, schemaFieldsOf } from '../openapi/json-schema.ts';
+import { createUrlReader, jsonInputParameter } from '../url.ts';
 import type { FormBody } from './form.ts';
 import { HtmlFormFields } from './html-form-fields.ts';
-import { QueryNotations } from './query-notations.ts';
+import { QueryNotationHandler } from './query-notations.ts';
 import type { SpooledFile } from './spool.ts';
 
 /** Turns the fields and files of a form into the values that the input's schema describes. */
-export class FormInput {
-  readonly #notations: QueryNotations;
+export class FormInputConverter {
+  readonly #notations: QueryNotationHandler;
   readonly #fields: HtmlFormFields;
-  readonly #read: ReturnType<typeof urlReader>;
+  readonly #read: ReturnType<typeof createUrlReader>;
   readonly #lists: ReadonlySet<string>;
 
   constructor(binding: Binding, schema: NonNullable<Binding['operation']['input']>) {
     const root = jsonSchemaOf(schema, 'input') ?? {};
-    const lists = [...fieldsOf(root, root)].filter(([, field]) => arraySchemaOf(field.schema, root));
-    this.#notations = new QueryNotations(binding);
+    const lists = [...schemaFieldsOf(root, root)].filter(([, field]) => arraySchemaOf(field.schema, root));
+    this.#notations = new QueryNotationHandler(binding);
     this.#fields = new HtmlFormFields(schema);
-    this.#read = urlReader(schema, false);
+    this.#read = createUrlReader(schema, false);
     this.#lists = new Set(lists.map(([name]) => name));
   }
 

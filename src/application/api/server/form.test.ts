@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
-import { folderWith } from '../../../foundation/typescript/testing/index.ts';
+import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
 import { createFetchClient } from '../browser/index.ts';
 import { defineApi, implement } from '../index.ts';
 import { startServices, type TestServices } from '../testing/index.ts';
@@ -121,7 +121,7 @@ it('takes files and exact values from both typed clients', async () => {
 });
 
 it('keeps a large file on disk, and deletes it however the request ends', async () => {
-  const folder = folderWith({});
+  const folder = createFolderWith({});
   vi.stubEnv('TMPDIR', folder);
   onTestFinished(() => vi.unstubAllEnvs());
   const spooled = () => readdirSync(folder).filter((name) => name.startsWith('holdfast-form-'));

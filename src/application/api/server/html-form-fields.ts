@@ -2,12 +2,12 @@ import type { Schema } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import {
   arraySchemaOf,
-  choicesOf,
-  fieldsOf,
   type JsonSchema,
   jsonSchemaOf,
   jsonTypesOf,
   type SchemaField,
+  schemaAlternativesOf,
+  schemaFieldsOf,
 } from '../openapi/json-schema.ts';
 
 type Texts = EndpointRequest['query'];
@@ -18,11 +18,11 @@ type Texts = EndpointRequest['query'];
  */
 export class HtmlFormFields {
   readonly #root: JsonSchema;
-  readonly #fields: ReturnType<typeof fieldsOf>;
+  readonly #fields: ReturnType<typeof schemaFieldsOf>;
 
   constructor(schema: Schema) {
     this.#root = jsonSchemaOf(schema, 'input') ?? {};
-    this.#fields = fieldsOf(this.#root, this.#root);
+    this.#fields = schemaFieldsOf(this.#root, this.#root);
   }
 
   normalize(texts: Texts): Texts {
@@ -69,7 +69,7 @@ export class HtmlFormFields {
   }
 
   #takesBlank(schema: JsonSchema): boolean {
-    return choicesOf(schema, this.#root).some((choice) => {
+    return schemaAlternativesOf(schema, this.#root).some((choice) => {
       const { type = 'string', minLength = 0, format, pattern } = choice;
       const values = 'const' in choice ? [choice.const] : choice.enum;
       if (values !== undefined) return values.includes('');

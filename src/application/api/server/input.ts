@@ -1,23 +1,28 @@
 import {
   type FieldProblem,
   type Schema,
-  type Validated,
+  type ValidationResult,
   validateJson,
 } from '../../../foundation/schema/index.ts';
 import { must } from '../../../foundation/std/index.ts';
 import { type EndpointRequest, wantsEnvelope } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
-import { arraySchemaOf, choicesOf, fieldsOf, jsonSchemaOf } from '../openapi/json-schema.ts';
-import { jsonInputParameter, urlReader, urlTextOf } from '../url.ts';
+import {
+  arraySchemaOf,
+  jsonSchemaOf,
+  schemaAlternativesOf,
+  schemaFieldsOf,
+} from '../openapi/json-schema.ts';
+import { createUrlReader, jsonInputParameter, urlTextOf } from '../url.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { FormBody } from './form.ts';
-import { FormInput } from './form-input.ts';
+import { FormInputConverter } from './form-input.ts';
 import { HtmlFormFields } from './html-form-fields.ts';
-import { QueryNotations } from './query-notations.ts';
+import { QueryNotationHandler } from './query-notations.ts';
 
 type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
 
-export interface ValidRequest {
+export interface ValidatedRequest {
   readonly input: unknown;
   /** What identifies the request for an idempotency key, as JSON. */
   readonly sent: unknown;
@@ -28,10 +33,10 @@ export interface ValidRequest {
   readonly problems?: undefined;
 }
 
-type Checked = ValidRequest | { readonly problems: readonly FieldProblem[] };
+type Checked = ValidatedRequest | { readonly problems: readonly FieldProblem[] };
 
 /** Returns a function that validates the input, the headers and the cookies of a request. */
-export function requestReader(
+export function createRequestReader(
   binding: Binding,
 ): (raw: Request, request: OperationRequest, form?: FormBody) => Promise<Checked> {
   const { operation } = binding;
@@ -67,7 +72,7 @@ export function requestReader(
 
 interface Accepted {
   readonly sent: unknown;
-  readonly input: Validated<unknown>;
+  readonly input: ValidationResult<unknown>;
   /** Fields that were sent in an unsupported notation, and that the schema has therefore ignored. */
   readonly dropped?: readonly FieldProblem[] | undefined;
 }
@@ -82,7 +87,7 @@ function validatingReader(
   if (schema === undefined || isJsonBody) return (raw) => acceptedInput(schema, read(raw));
 
   if (hasBody) {
-    const forms = new FormInput(binding, schema);
+    const forms = new FormInputConverter(binding, schema);
     return async ({ params, query }, _, given) => {
       const form = must(given, 'the body of a form');
       const fields = forms.bodies(form).flatMap((body) => read({ params, query, body }));
@@ -97,7 +102,7 @@ function validatingReader(
     };
   }
 
-  const notations = new QueryNotations(binding);
+  const notations = new QueryNotationHandler(binding);
   // Blank fields are dropped only for GET. For a DELETE, dropping a blank filter could delete everything.
   const fields = method === 'GET' ? new HtmlFormFields(schema) : undefined;
   return async ({ params, query: given, body }, { headers }) => {
@@ -120,8 +125,9 @@ type Texts = Readonly<Record<string, string | readonly string[] | undefined>>;
 /** The schema sees only the headers or cookies that it names, because every request has others too. */
 function partReader(schema: Schema, ignoresCase: boolean) {
   const root = jsonSchemaOf(schema, 'input');
-  const names = root && choicesOf(root, root).flatMap(({ properties = {} }) => Object.keys(properties));
-  const read = urlReader(schema, false);
+  const names =
+    root && schemaAlternativesOf(root, root).flatMap(({ properties = {} }) => Object.keys(properties));
+  const read = createUrlReader(schema, false);
   return (texts: Texts) => {
     const entries = (names ?? Object.keys(texts)).map((name) => {
       const key = ignoresCase ? name.toLowerCase() : name;
@@ -140,7 +146,7 @@ function inputReader(binding: Binding): InputReader {
   if (operation.input === undefined) return () => [undefined];
   if (hasBody && params.length === 0) return ({ body }) => [body];
 
-  const read = urlReader(operation.input, hasBody);
+  const read = createUrlReader(operation.input, hasBody);
   const segmentsOf = segmentReader(operation.input, params);
 
   return (request) => {
@@ -174,7 +180,7 @@ function segmentReader(
   names: readonly string[],
 ): (params: Request['params']) => Request['query'] {
   const root = jsonSchemaOf(schema, 'input') ?? {};
-  const fields = fieldsOf(root, root);
+  const fields = schemaFieldsOf(root, root);
   const lists = names.filter((name) => arraySchemaOf(fields.get(name)?.schema ?? {}, root));
   if (lists.length === 0) return (params) => params;
 
@@ -211,7 +217,10 @@ function exactFieldsOf({ query, params }: Request): Record<string, unknown> | un
 
 /** Returns the first candidate input that the schema accepts, or else the one with the fewest problems. */
 async function acceptedInput(schema: Schema | undefined, readings: readonly unknown[]): Promise<Accepted> {
-  let best: { sent: unknown; input: Validated<unknown> } = { sent: undefined, input: { value: undefined } };
+  let best: { sent: unknown; input: ValidationResult<unknown> } = {
+    sent: undefined,
+    input: { value: undefined },
+  };
   if (schema === undefined) return best;
 
   for (const sent of readings) {

@@ -32,7 +32,7 @@ interface Peer {
  * know the receiver yet, or cannot reach it. So watchers also wake when the instances change, and at an
  * interval.
  */
-export class Notifier {
+export class InstanceNotifier {
   readonly notifications: Notifications = {
     notify: (topic) => this.#notify(checked(topic)),
     watch: (topic, signal) => this.#watch(checked(topic), signal),

@@ -7,17 +7,17 @@ import { createClient, type Send } from '../client/client.ts';
 import { type Api, type Binding, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
 import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
-import { hideForeignError } from './foreign-errors.ts';
+import { maskUpstreamError } from './foreign-errors.ts';
 import { operationListEndpoint } from './listing.ts';
-import { Notifier } from './notifications.ts';
-import { type AnyHandler, type OperationParts, operationEndpointOf } from './operation.ts';
+import { InstanceNotifier } from './notifications.ts';
+import { type AnyHandler, type OperationDependencies, operationEndpointOf } from './operation.ts';
 import { openUserIdentifier } from './users.ts';
 
 /** The options of `implement`, with their type parameters erased. */
 export interface UntypedImplementation
   extends AnyEventOptions,
     AnyJobOptions,
-    Pick<OperationParts, 'authorize' | 'middleware' | 'idempotencyScope' | 'errorBody'> {
+    Pick<OperationDependencies, 'authorize' | 'middleware' | 'idempotencyScope' | 'errorBody'> {
   start?(scope: object): unknown;
   stop?(state: unknown): unknown;
   authenticate?(request: AuthenticationRequest, scope: object): unknown;
@@ -52,7 +52,7 @@ export async function openService(
   if (participant) Object.assign(scope, { guard: participant.guard }, clients);
 
   const state = await options.start?.(scope);
-  const notifier = new Notifier(context);
+  const notifier = new InstanceNotifier(context);
   Object.assign(scope, { state, notifications: notifier.notifications }, clients);
 
   const { owned, close } = partOwner(() => options.stop?.(state));
@@ -126,7 +126,7 @@ function partOwner(stop: () => unknown) {
  */
 function hidingForeignErrors(endpoint: Endpoint): Endpoint {
   const rethrow = (error: unknown): never => {
-    throw hideForeignError(error);
+    throw maskUpstreamError(error);
   };
   return { ...endpoint, handle: (request) => endpoint.handle(request).catch(rethrow) };
 }

@@ -10,24 +10,24 @@ import {
 } from '../../service/index.ts';
 import { type Api, type Binding, needsHttpTransport, successStatusesOf } from '../contract.ts';
 import { ApiError, statusAndCodeOf } from '../errors.ts';
-import type { KeyedRequest } from '../idempotency/entry.ts';
-import type { IdempotencyStore, KeyedContext } from '../idempotency/idempotency.ts';
+import type { IdempotentRequest } from '../idempotency/entry.ts';
+import type { IdempotencyStore, IdempotentHandlerContext } from '../idempotency/idempotency.ts';
 import type { AnyUser, ApiErrorResponse, ErrorEnvelope } from '../wire.ts';
 import { mergeHeaders, type OperationRequest, operationRequestOf, ResponseBuilder } from './exchange.ts';
 import { declaredFailureResponse, errorResponse, validatedOutput } from './failures.ts';
 import type { FormBody } from './form.ts';
-import { requestReader, type ValidRequest } from './input.ts';
-import type { Notifier } from './notifications.ts';
+import { createRequestReader, type ValidatedRequest } from './input.ts';
+import type { InstanceNotifier } from './notifications.ts';
 import type { TransferResult, TransferRunner } from './transfers.ts';
-import { UnstorableValues } from './unstorable-values.ts';
-import { refuseForgery, type UserIdentifier, unauthenticatedResponse } from './users.ts';
+import { UnstorableValueMapper } from './unstorable-values.ts';
+import { refuseCrossSiteRequest, type UserIdentifier, unauthenticatedResponse } from './users.ts';
 
 export type AnyHandler = (input: unknown, context: object) => unknown;
 export type AnyMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
 
 type AnyAuthorizer = (user: unknown, params: object) => unknown;
 
-export interface OperationParts {
+export interface OperationDependencies {
   readonly api: Api;
   readonly context: ServiceContext;
   /** The service's context with its state and its clients, which handlers get. */
@@ -36,7 +36,7 @@ export interface OperationParts {
   readonly clients: object;
   readonly users: UserIdentifier | undefined;
   readonly store: IdempotencyStore | undefined;
-  readonly notifier: Notifier;
+  readonly notifier: InstanceNotifier;
   readonly transfers: TransferRunner | undefined;
   readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
   readonly middleware?: readonly AnyMiddleware[] | undefined;
@@ -45,7 +45,7 @@ export interface OperationParts {
 }
 
 /** A request that has been authenticated and validated. */
-interface Admitted extends ValidRequest {
+interface Admitted extends ValidatedRequest {
   readonly raw: EndpointRequest;
   readonly user: AnyUser | undefined;
   /** The headers that middleware sets. */
@@ -56,7 +56,7 @@ interface Admitted extends ValidRequest {
 export function operationEndpointOf(
   binding: Binding,
   handler: AnyHandler,
-  parts: OperationParts,
+  parts: OperationDependencies,
 ): Endpoint {
   const { method, path, isPublic, hasBody, operation } = binding;
   const { upload, rawBody, input, form } = operation;
@@ -80,21 +80,21 @@ export function operationEndpointOf(
 class ServedOperation {
   readonly #binding: Binding;
   readonly #handler: AnyHandler;
-  readonly #parts: OperationParts;
+  readonly #parts: OperationDependencies;
   readonly #statuses: readonly number[];
-  readonly #read: ReturnType<typeof requestReader>;
-  readonly #unstorable: UnstorableValues | undefined;
+  readonly #read: ReturnType<typeof createRequestReader>;
+  readonly #unstorable: UnstorableValueMapper | undefined;
   #template: object | undefined;
 
-  constructor(binding: Binding, handler: AnyHandler, parts: OperationParts) {
+  constructor(binding: Binding, handler: AnyHandler, parts: OperationDependencies) {
     this.#binding = binding;
     this.#handler = handler;
     this.#parts = parts;
     this.#statuses = successStatusesOf(binding.operation);
-    this.#read = requestReader(binding);
+    this.#read = createRequestReader(binding);
 
     const isAtomic = typeof binding.operation.idempotencyKey === 'function';
-    this.#unstorable = isAtomic ? new UnstorableValues(binding.name, parts.context.log) : undefined;
+    this.#unstorable = isAtomic ? new UnstorableValueMapper(binding.name, parts.context.log) : undefined;
   }
 
   handle(raw: EndpointRequest): Promise<EndpointResponse> {
@@ -123,7 +123,7 @@ class ServedOperation {
     const { api, users, transfers, authorize = {} } = this.#parts;
 
     let request = operationRequestOf(method, raw);
-    refuseForgery(api, operation, request, users);
+    refuseCrossSiteRequest(api, operation, request, users);
     if (operation.rawBody)
       request = { ...request, rawBody: await must(transfers, 'transfers').rawBody(raw) };
 
@@ -218,7 +218,7 @@ class ServedOperation {
     const store = must(this.#parts.store, 'a store of idempotency keys');
     const { notifications, release } = this.#parts.notifier.held();
     // Middleware may have its own member named `once`.
-    const work = ({ once, ...own }: KeyedContext): Promise<EndpointResponse> =>
+    const work = ({ once, ...own }: IdempotentHandlerContext): Promise<EndpointResponse> =>
       run({ ...own, once: Object(added).once ?? once, notifications });
 
     const isInHeader = operation.idempotencyKey === 'header';
@@ -226,7 +226,7 @@ class ServedOperation {
     return responded.finally(release);
   }
 
-  async #keyedRequest(admitted: Admitted, added: object | undefined): Promise<KeyedRequest> {
+  async #keyedRequest(admitted: Admitted, added: object | undefined): Promise<IdempotentRequest> {
     const { name, operation } = this.#binding;
     const { input, sent, sentCookies, user, request } = admitted;
     const { idempotencyKey: keyOf } = operation;
@@ -245,7 +245,7 @@ class ServedOperation {
     };
   }
 
-  async #scopeOfKey(admitted: Admitted, added: object | undefined): Promise<KeyedRequest['scope']> {
+  async #scopeOfKey(admitted: Admitted, added: object | undefined): Promise<IdempotentRequest['scope']> {
     const { name, operation } = this.#binding;
     const { idempotencyScope } = this.#parts;
     if (idempotencyScope === undefined) return undefined;

@@ -2,11 +2,11 @@ import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import {
-  choicesOf,
-  fieldsOf,
   type JsonSchema,
   jsonSchemaOf,
   type SchemaField,
+  schemaAlternativesOf,
+  schemaFieldsOf,
 } from '../openapi/json-schema.ts';
 import { urlValueConverter } from '../url.ts';
 
@@ -18,7 +18,7 @@ const unsupportedNotation = 'cannot be read: repeat the parameter for a list, an
  * Handles other notations for the fields of a query, such as `ids[]=1`. A schema would ignore them as unknown
  * fields, so a filter would silently be dropped and the request would apply to all rows.
  */
-export class QueryNotations {
+export class QueryNotationHandler {
   /** Undefined if the schema cannot list its fields. */
   readonly #declared: ReadonlyMap<string, SchemaField> | undefined;
   readonly #root: JsonSchema;
@@ -27,7 +27,7 @@ export class QueryNotations {
   constructor({ operation }: Binding) {
     const { input, inputIn, ignoresBody } = operation;
     const root = input && jsonSchemaOf(input, 'input');
-    this.#declared = root && fieldsOf(root, root);
+    this.#declared = root && schemaFieldsOf(root, root);
     this.#root = root ?? {};
     this.#mayHaveUnusedBody = Boolean(inputIn || ignoresBody);
   }
@@ -88,10 +88,10 @@ export class QueryNotations {
     const schema = this.#declared?.get(field)?.schema;
     if (schema === undefined || key === '' || key === '__proto__') return undefined;
 
-    const ofRecord = choicesOf(schema, this.#root).find(
+    const ofRecord = schemaAlternativesOf(schema, this.#root).find(
       (each) => typeof each.additionalProperties === 'object',
     );
-    const declared = fieldsOf(schema, this.#root).get(key)?.schema;
+    const declared = schemaFieldsOf(schema, this.#root).get(key)?.schema;
     return declared ?? (ofRecord?.additionalProperties as JsonSchema | undefined);
   }
 

@@ -19,7 +19,7 @@ const silence = Symbol('silence');
  *
  * Rejects if the handler fails at once, so that the response can have the failure's status.
  */
-export async function writeStream(
+export async function writeOperationStream(
   binding: Binding,
   iterator: AsyncIterator<unknown>,
   stop: () => void,

@@ -7,11 +7,11 @@ import { limits } from '../limits.ts';
 import { bodyTooLargeError, httpError, withByteLimit } from './bodies.ts';
 import { type Download, downloadResponseOf } from './download.ts';
 import type { ResponseBuilder } from './exchange.ts';
-import { onFeed } from './feeds.ts';
+import { onMarkedAsFeed } from './feeds.ts';
 import { type FormBody, readForm } from './form.ts';
 import { requestedRange } from './range.ts';
 import { FormFileSpool } from './spool.ts';
-import { streamHeaders, writeStream } from './stream-writer.ts';
+import { streamHeaders, writeOperationStream } from './stream-writer.ts';
 import { openUpload } from './upload.ts';
 
 export interface TransferResult extends Partial<EndpointResponse> {
@@ -75,7 +75,7 @@ export class TransferRunner {
     const ending = new AbortController();
     const { signal } = ending;
     if (cursor) this.#endAtDrain(ending);
-    else if (stream) onFeed(signal, () => this.#endAtDrain(ending));
+    else if (stream) onMarkedAsFeed(signal, () => this.#endAtDrain(ending));
     http.onClose(() => {
       this.#streams.delete(ending);
       ending.abort();
@@ -98,7 +98,7 @@ export class TransferRunner {
 
     const items = (value as AsyncIterable<unknown>)[Symbol.asyncIterator]();
     const stop = (): void => this.#awaitAtClose(Promise.resolve(items.return?.()).catch(ignore));
-    const content = await writeStream(binding, items, stop, signal, this.#context);
+    const content = await writeOperationStream(binding, items, stop, signal, this.#context);
     return { content, headers: streamHeaders };
   }
 

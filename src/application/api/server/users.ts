@@ -117,7 +117,7 @@ export function unauthenticatedResponse(api: Api, { isOwn }: UserIdentifier): En
  * without the cookie is refused too, because it could sign the user in. So is every form, because a browser
  * sends forms without a preflight.
  */
-export function refuseForgery(
+export function refuseCrossSiteRequest(
   api: Api,
   operation: Operation,
   { method, headers }: OperationRequest,

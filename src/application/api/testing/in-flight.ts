@@ -9,7 +9,7 @@ import {
   openParticipant,
 } from '../../transactions/index.ts';
 
-export const Paid = defineEvent(
+export const PaidEvent = defineEvent(
   'shop.paid',
   z.object({ n: z.int(), at: z.coerce.date() }),
   ({ n }) => n % 2,
@@ -47,7 +47,10 @@ export function inFlightShop(isBroken: boolean) {
   const handle = ({ id, payload }, { tx }) =>
     note(`event ${id}`, payload.n === 1)({ tx, input: payload.at.getTime() });
   return {
-    definition: withEvents(service, { publishes: [Paid], consumers: { own: { on: Paid, handle } } }),
+    definition: withEvents(service, {
+      publishes: [PaidEvent],
+      consumers: { own: { on: PaidEvent, handle } },
+    }),
     clients: clients.promise,
   };
 }

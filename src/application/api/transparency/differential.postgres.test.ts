@@ -4,13 +4,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { sql } from '../../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { generateProgram, runProgram, schemaFor, tablesSql } from './testing/programs.ts';
+import { generateSqlProgram, runSqlProgram, schemaSqlForRole, tablesSql } from './testing/programs.ts';
 import { NotedEvent, startTransactionSourcesService, transactionSources } from './testing/ways.ts';
 
 const seed = Number(process.env.HOLDFAST_SEED ?? 1);
 const role = `holdfast_test_${randomBytes(6).toString('hex')}`;
 const prng = new Prng(seed);
-const programs = Array.from({ length: 50 }, (_, id) => generateProgram(prng, id, role));
+const programs = Array.from({ length: 50 }, (_, id) => generateSqlProgram(prng, id, role));
 const ids = [...programs.keys()];
 
 /** Runs the programs one by one through plain `pg`. A table stands in for the events. */
@@ -18,17 +18,19 @@ async function runPlainly(url) {
   const client = new pg.Client(url);
   await client.connect();
   await client.query(
-    [...schemaFor(role), 'CREATE TABLE events (); GRANT ALL ON events TO PUBLIC'].join(';'),
+    [...schemaSqlForRole(role), 'CREATE TABLE events (); GRANT ALL ON events TO PUBLIC'].join(';'),
   );
   const send = (text) =>
     client.query(text === 'publish' ? 'INSERT INTO public.events DEFAULT VALUES' : text);
 
   const failed = [];
   for (const [id, program] of programs.entries()) {
-    await runProgram(['BEGIN ISOLATION LEVEL SERIALIZABLE', ...program, 'COMMIT'], send).catch(async () => {
-      await send('ROLLBACK');
-      failed.push(id);
-    });
+    await runSqlProgram(['BEGIN ISOLATION LEVEL SERIALIZABLE', ...program, 'COMMIT'], send).catch(
+      async () => {
+        await send('ROLLBACK');
+        failed.push(id);
+      },
+    );
   }
   await client.end();
 
@@ -44,8 +46,8 @@ beforeAll(async () => {
   const plain = await newPostgres();
   expected = await runPlainly(plain.place.url).finally(plain.remove);
 
-  service = await startTransactionSourcesService(schemaFor(role), (id, tx) =>
-    runProgram(programs[id], (text) =>
+  service = await startTransactionSourcesService(schemaSqlForRole(role), (id, tx) =>
+    runSqlProgram(programs[id], (text) =>
       text === 'publish' ? tx.publish(NotedEvent, id) : sql.raw(text).execute(tx),
     ),
   );

@@ -6,8 +6,8 @@ import { defineEvent } from '../../events/index.ts';
 import { defineJob } from '../../jobs/index.ts';
 import { defineSaga } from '../../transactions/index.ts';
 
-export const Work = defineJob('work', z.int());
-export const Sold = defineEvent('shop.sold', z.int());
+export const WorkJob = defineJob('work', z.int());
+export const SoldEvent = defineEvent('shop.sold', z.int());
 const Shop = defineApi('shop', { begin: { output: z.string() } });
 
 /** Starts a service whose `begin` makes a job, a consumer and a saga step each call `work(kind)`. */
@@ -18,14 +18,14 @@ export async function startBackgroundWorkService(work, { database, mistake, pool
     .local('second', { run() {} });
   const service = implement(Shop, {
     database: { migrations: [], poolSize },
-    publishes: [Sold],
-    jobs: { work: { on: Work, effect: () => work('job') } },
-    consumers: { work: { on: Sold, effect: () => work('consumer'), ...mistake } },
+    publishes: [SoldEvent],
+    jobs: { work: { on: WorkJob, effect: () => work('job') } },
+    consumers: { work: { on: SoldEvent, effect: () => work('consumer'), ...mistake } },
     sagas: { saga },
     handlers: {
       async begin(_, { database, sagas }) {
-        await database.enqueue(Work, 1);
-        await database.transaction().execute((tx) => tx.publish(Sold, 1));
+        await database.enqueue(WorkJob, 1);
+        await database.transaction().execute((tx) => tx.publish(SoldEvent, 1));
         return sagas.saga.start({});
       },
     },

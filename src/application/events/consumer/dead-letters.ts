@@ -2,7 +2,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { eventTables, inTransaction, nextVersion } from '../schema.ts';
+import { eventTables, inEventTransaction, nextVersionSql } from '../schema.ts';
 import type { ConsumerStatus, StoredEvent } from '../wire.ts';
 import { PartitionStore } from './store.ts';
 
@@ -45,14 +45,14 @@ export function resolveDeadLetters(
   context: ServiceContext,
 ): Promise<number> {
   const nowMs = Math.floor(context.host.clock.wallMs());
-  return inTransaction(context.database, async (tx) => {
+  return inEventTransaction(context.database, async (tx) => {
     const dead = tx.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, state: 'dead' }));
     const chosen = id === 'all' ? dead : dead.where('id', '=', id);
     // Changing the cursors' versions locks the partitions, and aborts any worker that is about to park an
     // event behind these dead letters.
     await tx
       .updateTable('holdfast_event_cursors')
-      .set({ version: nextVersion(context.host.random) })
+      .set({ version: nextVersionSql(context.host.random) })
       .where('service', '=', service)
       .execute();
     const rows = await chosen.select(['id', 'consumer', 'part', 'key']).limit(limits.batchMax).execute();

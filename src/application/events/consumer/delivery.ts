@@ -4,9 +4,9 @@ import { sharesTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { eventTables, inTransaction, type Tables } from '../schema.ts';
+import { eventTables, inEventTransaction, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
-import { StaleCursor } from './store.ts';
+import { StaleCursorError } from './store.ts';
 
 /** Records that the first `count` events have been handled. */
 export type RecordHandledEvents = (tx: Kysely<Tables>, count: number) => Promise<void>;
@@ -18,7 +18,7 @@ export interface DeliveryResult {
 }
 
 /** Runs a consumer's handler on batches of events. */
-export class EventDelivery {
+export class EventBatchDeliverer {
   /** The maximum number of events that one call of `deliver` may handle. */
   readonly batchLengthMax: number;
   readonly #plan: ConsumerPlan;
@@ -43,7 +43,7 @@ export class EventDelivery {
 
     const delivered = await this.#handleEach(events, this.#scope);
     if (delivered.count > 0 || events.length === 0) {
-      await inTransaction(this.#scope.database, (tx) => commit(tx, delivered.count));
+      await inEventTransaction(this.#scope.database, (tx) => commit(tx, delivered.count));
     }
     return delivered;
   }
@@ -68,7 +68,7 @@ export class EventDelivery {
         return last;
       });
     } catch (error) {
-      if (last === undefined || error instanceof StaleCursor) throw error;
+      if (last === undefined || error instanceof StaleCursorError) throw error;
       // If the commit failed, any of the handlers may have caused it.
       const size = last.failure === undefined ? Math.floor(last.count / 2) : last.count;
       return size === 0

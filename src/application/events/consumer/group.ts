@@ -4,10 +4,10 @@ import { bookkeeping } from '../../../storage/database/index.ts';
 import type { Drainable } from '../../background/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { type RepeatedTask, repeat } from '../repeat.ts';
+import { type RepeatedTask, startRepeatedTask } from '../repeat.ts';
 import { eventTables, type Tables } from '../schema.ts';
-import { checkRenames } from './renames.ts';
-import { PartitionWorker, type WorkerParts } from './worker.ts';
+import { checkConsumerRenames } from './renames.ts';
+import { PartitionWorker, type PartitionWorkerParts } from './worker.ts';
 
 type Membership = Pick<Tables['holdfast_event_members'], 'consumer' | 'member'>;
 
@@ -18,7 +18,7 @@ type Membership = Pick<Tables['holdfast_event_members'], 'consumer' | 'member'>;
  */
 export class ConsumerGroup implements Drainable {
   readonly #plans: readonly ConsumerPlan[];
-  readonly #parts: WorkerParts;
+  readonly #parts: PartitionWorkerParts;
   readonly #tables: Kysely<Tables>;
   readonly #member: string;
   readonly #workers = new Map<string, PartitionWorker | 'next round'>();
@@ -26,13 +26,13 @@ export class ConsumerGroup implements Drainable {
   readonly #heartbeat: RepeatedTask;
   #isDraining = false;
 
-  static async join(plans: readonly ConsumerPlan[], parts: WorkerParts): Promise<ConsumerGroup> {
-    await checkRenames(plans, parts);
+  static async join(plans: readonly ConsumerPlan[], parts: PartitionWorkerParts): Promise<ConsumerGroup> {
+    await checkConsumerRenames(plans, parts);
     for (const plan of plans) await createCursors(plan, parts);
     return new ConsumerGroup(plans, parts);
   }
 
-  private constructor(plans: readonly ConsumerPlan[], parts: WorkerParts) {
+  private constructor(plans: readonly ConsumerPlan[], parts: PartitionWorkerParts) {
     const { database, env, host, log } = parts.scope;
     this.#plans = plans;
     this.#parts = parts;
@@ -41,7 +41,7 @@ export class ConsumerGroup implements Drainable {
     // waiting for its old lease to expire.
     this.#member = env.instance ?? Buffer.from(host.random.bytes(6)).toString('hex');
 
-    this.#heartbeat = repeat(host.clock, limits.heartbeatMs, () =>
+    this.#heartbeat = startRepeatedTask(host.clock, limits.heartbeatMs, () =>
       this.#rebalance().catch((error: unknown) =>
         log.warn({ status: 'consumer group not renewed', error }),
       ),
@@ -126,7 +126,7 @@ export class ConsumerGroup implements Drainable {
   }
 }
 
-async function createCursors(plan: ConsumerPlan, { service, scope }: WorkerParts): Promise<void> {
+async function createCursors(plan: ConsumerPlan, { service, scope }: PartitionWorkerParts): Promise<void> {
   const { name: consumer, partitions: parts, source } = plan;
   const tables = eventTables(scope.database);
   const stored = await tables

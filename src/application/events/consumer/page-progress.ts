@@ -1,10 +1,10 @@
 import type { Kysely } from 'kysely';
 import type { Tables } from '../schema.ts';
 import type { EventPage, StoredEvent } from '../wire.ts';
-import type { Cursor, CursorRow, PartitionStore } from './store.ts';
+import type { CursorRow, PartitionCursor, PartitionStore } from './store.ts';
 
 /** Moves a partition's cursor through one page of events, a transaction at a time. */
-export class PageProgress {
+export class PageCursorAdvancer {
   /** The cursor as it was last committed. */
   row: CursorRow;
   readonly #store: PartitionStore;
@@ -18,10 +18,10 @@ export class PageProgress {
 
   static async start(
     store: PartitionStore,
-    { row, hasParked }: Cursor,
+    { row, hasParked }: PartitionCursor,
     page: EventPage,
-  ): Promise<PageProgress> {
-    const progress = new PageProgress(store, row, page);
+  ): Promise<PageCursorAdvancer> {
+    const progress = new PageCursorAdvancer(store, row, page);
     if (hasParked) progress.#blockedKeys = await store.blockedKeys(row, page.events);
     if (progress.#history.lost > 0)
       progress.#remaining = await store.excludeReceivedEvents(row, page.events);

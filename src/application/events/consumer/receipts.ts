@@ -7,7 +7,7 @@ import type { Kysely } from 'kysely';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { eventTables, type Partition, type Tables } from '../schema.ts';
+import { type EventPartition, eventTables, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 
 function spanOf(events: readonly StoredEvent[]): { oldest: number; newest: number } {
@@ -15,9 +15,9 @@ function spanOf(events: readonly StoredEvent[]): { oldest: number; newest: numbe
   return { oldest: Math.min(...times), newest: Math.max(...times) };
 }
 
-export async function addReceipt(
+export async function addEventReceipt(
   tx: Kysely<Tables>,
-  partition: Partition,
+  partition: EventPartition,
   events: readonly StoredEvent[],
 ): Promise<void> {
   if (events.length === 0) return;
@@ -30,7 +30,7 @@ export async function addReceipt(
 
 export async function excludeReceivedEvents(
   tables: Kysely<Tables>,
-  partition: Partition,
+  partition: EventPartition,
   events: readonly StoredEvent[],
 ): Promise<readonly StoredEvent[]> {
   const { oldest, newest } = spanOf(events);
@@ -50,7 +50,7 @@ export async function excludeReceivedEvents(
 }
 
 /** Removes old receipts, a minute's worth in each statement. */
-export async function trimReceipts(
+export async function trimEventReceipts(
   service: string,
   { database, host }: ServiceContext,
   signal: AbortSignal,

@@ -1,16 +1,16 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ConsumerPlan } from '../options.ts';
 import { eventTables } from '../schema.ts';
-import type { WorkerParts } from './worker.ts';
+import type { PartitionWorkerParts } from './worker.ts';
 
 /**
  * Warns if a new consumer looks like a renamed stored one, because it will handle all retained events again.
  * Throws `failed_precondition` if a `formerName` would make a consumer abandon the position that is stored
  * under its current name.
  */
-export async function checkRenames(
+export async function checkConsumerRenames(
   plans: readonly ConsumerPlan[],
-  { service, scope }: WorkerParts,
+  { service, scope }: PartitionWorkerParts,
 ): Promise<void> {
   const stored = await eventTables(scope.database)
     .selectFrom('holdfast_event_cursors')

@@ -1,13 +1,19 @@
 import { type Kysely, sql } from 'kysely';
 import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { eventTables, inTransaction, nextVersion, type Partition, type Tables } from '../schema.ts';
+import {
+  type EventPartition,
+  eventTables,
+  inEventTransaction,
+  nextVersionSql,
+  type Tables,
+} from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
-import { addReceipt, excludeReceivedEvents } from './receipts.ts';
+import { addEventReceipt, excludeReceivedEvents } from './receipts.ts';
 
 export type CursorRow = Tables['holdfast_event_cursors'];
 
-export interface Cursor {
+export interface PartitionCursor {
   readonly row: CursorRow;
   readonly hasParked: boolean;
   /** When the next retry is due, in wall time. */
@@ -24,23 +30,23 @@ export interface ParkedEvent {
 }
 
 /** Another instance or an operator has changed the partition, so the transaction must not commit. */
-export class StaleCursor extends Error {}
+export class StaleCursorError extends Error {}
 
 const waiting: FailedEvent = { state: 'waiting', attempts: 0, due: null, error: '' };
 
 /** The cursor of one partition, and its parked events: those that failed or wait behind a failed one. */
 export class PartitionStore {
-  readonly #partition: Partition;
+  readonly #partition: EventPartition;
   readonly #database: ServiceContext['database'];
   readonly #random: Random;
 
-  constructor(partition: Partition, { database, host }: ServiceContext) {
+  constructor(partition: EventPartition, { database, host }: ServiceContext) {
     this.#random = host.random;
     this.#partition = partition;
     this.#database = database;
   }
 
-  async load(): Promise<Cursor> {
+  async load(): Promise<PartitionCursor> {
     const { due, parked, ...row } = await eventTables(this.#database)
       .selectFrom('holdfast_event_cursors')
       .selectAll()
@@ -53,7 +59,7 @@ export class PartitionStore {
     return { row, hasParked: parked !== null, dueMs: due ?? Number.POSITIVE_INFINITY };
   }
 
-  /** Stores `changes` under a new version, and throws `StaleCursor` if `from` is no longer stored. */
+  /** Stores `changes` under a new version, and throws `StaleCursorError` if `from` is no longer stored. */
   async save(tx: Kysely<Tables>, from: CursorRow, changes: Partial<CursorRow> = {}): Promise<CursorRow> {
     const row = { ...from, ...changes };
     const { service, consumer, part, parts, source, stream, position, mark, lost } = row;
@@ -65,17 +71,17 @@ export class PartitionStore {
         ${mark}, ${lost})
       ON CONFLICT (service, consumer, part) DO UPDATE SET stream = excluded.stream,
         position = excluded.position, mark = excluded.mark, lost = excluded.lost,
-        version = ${nextVersion(this.#random)}
+        version = ${nextVersionSql(this.#random)}
       WHERE holdfast_event_cursors.version = ${from.version}
         AND holdfast_event_cursors.position = ${from.position}
       RETURNING version`.execute(tx);
     const version = rows[0]?.version ?? -1;
-    if (version < 0) throw new StaleCursor();
+    if (version < 0) throw new StaleCursorError();
     return { ...row, version };
   }
 
   addReceipt(tx: Kysely<Tables>, events: readonly StoredEvent[]): Promise<void> {
-    return addReceipt(tx, this.#partition, events);
+    return addEventReceipt(tx, this.#partition, events);
   }
 
   async excludeReceivedEvents(
@@ -147,9 +153,9 @@ export class PartitionStore {
   }
 
   /**
-   * Throws `StaleCursor` unless the stored cursor still has the version of `at`. Otherwise `read` could see a
-   * newer state that a failover then loses, and `save` would accept a decision based on it. One transaction
-   * keeps the check and the read on the same server.
+   * Throws `StaleCursorError` unless the stored cursor still has the version of `at`. Otherwise `read` could
+   * see a newer state that a failover then loses, and `save` would accept a decision based on it. One
+   * transaction keeps the check and the read on the same server.
    */
   #readAt<T>(at: CursorRow, read: (tx: Kysely<Tables>) => Promise<T>): Promise<T> {
     const readAndCheck = async (tx: Kysely<Tables>): Promise<T> => {
@@ -159,10 +165,10 @@ export class PartitionStore {
         .select('version')
         .where((eb) => eb.and(this.#partition))
         .executeTakeFirst();
-      if (stored?.version !== at.version) throw new StaleCursor();
+      if (stored?.version !== at.version) throw new StaleCursorError();
       return result;
     };
-    return inTransaction(this.#database, readAndCheck, 'read only');
+    return inEventTransaction(this.#database, readAndCheck, 'read only');
   }
 
   #parked(from = eventTables(this.#database)) {

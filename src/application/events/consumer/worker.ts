@@ -1,25 +1,25 @@
 import type { Kysely } from 'kysely';
 import { describeError, must } from '../../../foundation/std/index.ts';
-import { pauseMsAfter } from '../../background/index.ts';
+import { retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { EventMetrics } from '../metrics.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { pause, type RepeatedTask, repeat } from '../repeat.ts';
-import { inTransaction, type Tables } from '../schema.ts';
+import { type RepeatedTask, sleepUnlessAborted, startRepeatedTask } from '../repeat.ts';
+import { inEventTransaction, type Tables } from '../schema.ts';
 import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
-import { EventDelivery } from './delivery.ts';
-import { PageProgress } from './page-progress.ts';
+import { EventBatchDeliverer } from './delivery.ts';
+import { PageCursorAdvancer } from './page-progress.ts';
 import {
-  type Cursor,
   type CursorRow,
   type FailedEvent,
   type ParkedEvent,
+  type PartitionCursor,
   PartitionStore,
-  StaleCursor,
+  StaleCursorError,
 } from './store.ts';
 
-export interface WorkerParts {
+export interface PartitionWorkerParts {
   readonly service: string;
   /** The service's context, which handlers get. */
   readonly scope: ServiceContext;
@@ -35,23 +35,23 @@ export interface WorkerParts {
 export class PartitionWorker {
   readonly #plan: ConsumerPlan;
   readonly #part: number;
-  readonly #parts: WorkerParts;
+  readonly #parts: PartitionWorkerParts;
   readonly #store: PartitionStore;
-  readonly #delivery: EventDelivery;
+  readonly #delivery: EventBatchDeliverer;
   readonly #task: RepeatedTask;
   #outage: { readonly sinceMs: number; isLogged: boolean } | undefined;
 
-  constructor(plan: ConsumerPlan, part: number, parts: WorkerParts) {
+  constructor(plan: ConsumerPlan, part: number, parts: PartitionWorkerParts) {
     const { service, scope } = parts;
     this.#plan = plan;
     this.#part = part;
     this.#parts = parts;
     this.#store = new PartitionStore({ service, consumer: plan.name, part }, scope);
-    this.#delivery = new EventDelivery(plan, scope);
+    this.#delivery = new EventBatchDeliverer(plan, scope);
 
-    this.#task = repeat(scope.host.clock, limits.recoverMs, (signal) =>
+    this.#task = startRepeatedTask(scope.host.clock, limits.recoverMs, (signal) =>
       this.#run(signal).catch((error: unknown) => {
-        const isExpected = signal.aborted || error instanceof StaleCursor;
+        const isExpected = signal.aborted || error instanceof StaleCursorError;
         if (!isExpected) this.#reportOutage(error);
       }),
     );
@@ -90,11 +90,11 @@ export class PartitionWorker {
       const hasCaughtUp = page.next - pulledAt.position < limits.batchMax;
       const elapsedMs = clock.nowMs() - startMs;
       const restMs = Math.min(elapsedMs - limits.quickPageMs, limits.restMsMax);
-      if (hasCaughtUp && restMs > 0) await pause(clock, restMs, signal);
+      if (hasCaughtUp && restMs > 0) await sleepUnlessAborted(clock, restMs, signal);
     }
   }
 
-  #pull({ row, dueMs }: Cursor, waitMs: number, signal: AbortSignal): Promise<EventPage> {
+  #pull({ row, dueMs }: PartitionCursor, waitMs: number, signal: AbortSignal): Promise<EventPage> {
     const { name, source, types, partitions } = this.#plan;
     const untilRetryMs = dueMs - this.#nowMs();
 
@@ -111,9 +111,9 @@ export class PartitionWorker {
     return this.#parts.pull(source, pull, signal);
   }
 
-  async #consume(cursor: Cursor, page: EventPage, signal: AbortSignal): Promise<Cursor> {
+  async #consume(cursor: PartitionCursor, page: EventPage, signal: AbortSignal): Promise<PartitionCursor> {
     this.#reportGap(cursor.row, page);
-    const progress = await PageProgress.start(this.#store, cursor, page);
+    const progress = await PageCursorAdvancer.start(this.#store, cursor, page);
 
     do {
       await this.#deliverNext(progress);
@@ -123,7 +123,7 @@ export class PartitionWorker {
   }
 
   /** Handles one batch of a page, and parks the event at which it failed. */
-  async #deliverNext(progress: PageProgress): Promise<void> {
+  async #deliverNext(progress: PageCursorAdvancer): Promise<void> {
     const events = progress.deliverable();
     const { count, failure } = await this.#delivery.deliver(events, (tx, handledCount) =>
       progress.saveBefore(tx, events[handledCount]),
@@ -145,7 +145,7 @@ export class PartitionWorker {
   }
 
   /** Retries the parked events that are due, for a bounded time so that failing keys cannot starve others. */
-  async #retryDue(given: Cursor, signal: AbortSignal): Promise<Cursor> {
+  async #retryDue(given: PartitionCursor, signal: AbortSignal): Promise<PartitionCursor> {
     const endMs = this.#nowMs() + limits.batchMs;
     let cursor = given;
 
@@ -191,7 +191,7 @@ export class PartitionWorker {
     const { database, host, log } = this.#parts.scope;
 
     const isDead = attempts >= attemptsMax;
-    const pauseMs = pauseMsAfter({ earlierCount: attempts - 1, error: cause }, backoff, host);
+    const pauseMs = retryDelayMs({ earlierCount: attempts - 1, error: cause }, backoff, host);
     const failed: FailedEvent = {
       state: isDead ? 'dead' : 'retrying',
       attempts,
@@ -199,7 +199,7 @@ export class PartitionWorker {
       // PostgreSQL refuses NUL in a text.
       error: describeError(cause).replaceAll('\0', ' ').slice(0, limits.errorLengthMax),
     };
-    await inTransaction(database, (tx) => write(tx, failed));
+    await inEventTransaction(database, (tx) => write(tx, failed));
 
     this.#parts.metrics.failed(consumer);
     const fields = { consumer, event: event.name, event_id: event.id, attempts, error: cause };

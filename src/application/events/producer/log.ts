@@ -2,7 +2,7 @@ import { type CompiledQuery, type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { eventTables, inTransaction, type Tables } from '../schema.ts';
+import { eventTables, inEventTransaction, type Tables } from '../schema.ts';
 import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
 
 /**
@@ -66,7 +66,7 @@ export class EventLog {
     const service = this.#service;
     const { clock, random } = this.#context.host;
 
-    const { locked, rows, tip } = await inTransaction(this.#context.database, async (tx) => {
+    const { locked, rows, tip } = await inEventTransaction(this.#context.database, async (tx) => {
       const lock = sql<Stamped & { head: number }>`UPDATE holdfast_event_logs SET head = head
         WHERE service = ${service} RETURNING head, stamped, stamp`;
       const locked = (await lock.execute(tx)).rows[0] ?? noLog(service);
@@ -192,7 +192,7 @@ export class EventLog {
     const firstKept = rows.findIndex(({ created }) => created >= beforeMs);
     const trimmed = rows[(firstKept < 0 ? rows.length : firstKept) - 1]?.position;
     if (trimmed === undefined) return 0;
-    return inTransaction(this.#context.database, async (tx) => {
+    return inEventTransaction(this.#context.database, async (tx) => {
       const log = tx.updateTable('holdfast_event_logs').where('service', '=', this.#service);
       await log.set({ trimmed }).where('trimmed', '<', trimmed).execute();
       const { numDeletedRows } = await tx

@@ -2,7 +2,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
-import type { EventPage, EventsRequest, LogStatus } from '../wire.ts';
+import type { EventLogStatus, EventPage, EventsRequest } from '../wire.ts';
 import { EventLog, type NumberedEvents } from './log.ts';
 import { outboxWriter } from './outbox.ts';
 import { ConsumerPositions } from './readers.ts';
@@ -16,7 +16,7 @@ interface Waiter {
 }
 
 /** Serves a service's events to long-polling consumers, and deletes those that are old and read. */
-export class Producer {
+export class EventProducer {
   readonly readers: ConsumerPositions;
   readonly #log: EventLog;
   readonly #names: readonly string[];
@@ -36,8 +36,8 @@ export class Producer {
     service: string,
     publishes: readonly EventType[],
     context: ServiceContext,
-  ): Promise<Producer> {
-    const producer = new Producer(service, publishes, context);
+  ): Promise<EventProducer> {
+    const producer = new EventProducer(service, publishes, context);
     await producer.#log.open();
     return producer;
   }
@@ -114,7 +114,7 @@ export class Producer {
     return { start, lost };
   }
 
-  async status(): Promise<LogStatus> {
+  async status(): Promise<EventLogStatus> {
     const log = this.#log;
     // Positions are assigned here, because otherwise that happens only while a consumer is waiting.
     let isPending = await log.refresh();

@@ -1,6 +1,6 @@
 import { describeProblems, validateJson } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import { pauseMsAfter } from '../../background/index.ts';
+import { retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { QueuePlan } from '../options.ts';
@@ -52,7 +52,7 @@ export class JobAttempt {
     if (isLastAttempt) return { type: 'failed', error, text, dueMs: undefined };
 
     const nowMs = Math.ceil(host.clock.wallMs());
-    const pauseMs = pauseMsAfter({ earlierCount: attempts, error }, this.plan, host);
+    const pauseMs = retryDelayMs({ earlierCount: attempts, error }, this.plan, host);
     return { type: 'failed', error, text, dueMs: nowMs + pauseMs };
   }
 

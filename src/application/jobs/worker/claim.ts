@@ -2,14 +2,14 @@
 import { limits } from '../limits.ts';
 import type { QueuePlan } from '../options.ts';
 import type { JobRow } from '../schema.ts';
-import { type JobStore, jobsInState, type RunSql } from '../store.ts';
-import { RateWindow } from './rate.ts';
+import { type JobStore, jobsInStateSql, type RunSql } from '../store.ts';
+import { JobRateWindow } from './rate.ts';
 
 const claimed = 'id, grp, rank, due, key, payload, trace, created, attempts, interruptions';
 
 export type ClaimedJob = Omit<JobRow, 'name' | 'state' | 'slot' | 'owner' | 'cancelled' | 'error'>;
 
-export interface ClaimRequest {
+export interface JobClaimRequest {
   readonly plan: QueuePlan;
   readonly owner: string;
   readonly count: number;
@@ -20,7 +20,7 @@ export interface ClaimRequest {
   wallMs(): number;
 }
 
-export interface ClaimResult {
+export interface JobClaimResult {
   readonly jobs: readonly ClaimedJob[];
   /** Whether another claim may find more at once. */
   readonly hasMore: boolean;
@@ -36,7 +36,7 @@ export async function promoteDueJobs(
   name: string,
   nowMs: number,
 ): Promise<number> {
-  const due = `SELECT ${store.rowLocation} FROM ${jobsInState('delayed')} AND due <= :nowMs ORDER BY due
+  const due = `SELECT ${store.rowLocation} FROM ${jobsInStateSql('delayed')} AND due <= :nowMs ORDER BY due
     LIMIT ${limits.batchMax} ${store.skipLocked}`;
   const text = `UPDATE holdfast_jobs SET state = 'ready' WHERE ${store.atRowLocations(due)} RETURNING 1`;
 
@@ -45,7 +45,7 @@ export async function promoteDueJobs(
   if (mayHaveMore) return nowMs;
 
   // A due job that another transaction has locked is left to the next poll.
-  const selectNext = `SELECT min(due) AS due FROM ${jobsInState('delayed')} AND due > :nowMs`;
+  const selectNext = `SELECT min(due) AS due FROM ${jobsInStateSql('delayed')} AND due > :nowMs`;
   const [next] = await query<{ due: number | null }>(selectNext, { name, nowMs });
   return next?.due ?? Number.POSITIVE_INFINITY;
 }
@@ -53,8 +53,8 @@ export async function promoteDueJobs(
 export async function claimJobs(
   store: JobStore,
   query: RunSql,
-  request: ClaimRequest,
-): Promise<ClaimResult> {
+  request: JobClaimRequest,
+): Promise<JobClaimResult> {
   const { name, concurrency, groupConcurrency, rate } = request.plan;
   const limitsConcurrency = concurrency !== undefined || groupConcurrency !== undefined;
   const hasSharedLimit = limitsConcurrency || rate !== undefined;
@@ -62,11 +62,11 @@ export async function claimJobs(
 
   const running = new Map<string, number>();
   if (limitsConcurrency) {
-    const rows = await query<{ grp: string }>(`SELECT grp FROM ${jobsInState('running')}`, { name });
+    const rows = await query<{ grp: string }>(`SELECT grp FROM ${jobsInStateSql('running')}`, { name });
     for (const { grp } of rows) running.set(grp, (running.get(grp) ?? 0) + 1);
   }
 
-  const window = rate && lockedQueue && new RateWindow(rate, lockedQueue.starts, request.wallMs());
+  const window = rate && lockedQueue && new JobRateWindow(rate, lockedQueue.starts, request.wallMs());
   const total = [...running.values()].reduce((sum, count) => sum + count, 0);
   const freeByConcurrency = (concurrency ?? Infinity) - total;
   const freeByRate = window?.free ?? Infinity;
@@ -89,9 +89,9 @@ export async function claimJobs(
 async function take(
   store: JobStore,
   query: RunSql,
-  request: ClaimRequest,
+  request: JobClaimRequest,
   running: ReadonlyMap<string, number>,
-): Promise<ClaimResult> {
+): Promise<JobClaimResult> {
   const { plan, owner, count } = request;
   const { name, groupConcurrency = Number.POSITIVE_INFINITY } = plan;
 
@@ -107,7 +107,7 @@ async function take(
   const full = [...running].filter(([, busy]) => busy >= groupConcurrency).map(([group]) => group);
 
   if (request.takesSuspect) {
-    const select = `SELECT ${store.rowLocation} FROM ${jobsInState('suspect')}
+    const select = `SELECT ${store.rowLocation} FROM ${jobsInStateSql('suspect')}
       AND NOT (grp ${store.inList('full')})
       ORDER BY due LIMIT 1 ${store.skipLocked}`;
     const jobs = await start(select, { full });
@@ -118,7 +118,7 @@ async function take(
   // again. A job that was never delayed has `due = created`.
   const isDue = '(due <= :nowMs OR due = created)';
   const first = (condition: string, limit: string): string =>
-    `SELECT ${store.rowLocation} AS place FROM ${jobsInState('ready')} AND ${isDue} ${condition}
+    `SELECT ${store.rowLocation} AS place FROM ${jobsInStateSql('ready')} AND ${isDue} ${condition}
       ORDER BY grp, rank, due, id LIMIT :${limit} ${store.skipLocked}`;
 
   if (plan.type?.group === undefined) {
@@ -145,7 +145,7 @@ async function take(
 /** The next groups in round-robin order. Finding each takes one index lookup, however many jobs it has. */
 async function nextGroups(
   query: RunSql,
-  request: ClaimRequest,
+  request: JobClaimRequest,
   full: ReadonlySet<string>,
 ): Promise<string[]> {
   const { plan, afterGroup } = request;
@@ -156,8 +156,8 @@ async function nextGroups(
   const starts = afterGroup === undefined ? [''] : ['AND grp > :afterGroup', ''];
   for (const from of starts) {
     const rows = await query<{ grp: string }>(
-      `WITH RECURSIVE turns (turn) AS (SELECT (SELECT min(grp) FROM ${jobsInState('ready')} ${from})
-        UNION ALL SELECT (SELECT min(grp) FROM ${jobsInState('ready')} AND grp > turn)
+      `WITH RECURSIVE turns (turn) AS (SELECT (SELECT min(grp) FROM ${jobsInStateSql('ready')} ${from})
+        UNION ALL SELECT (SELECT min(grp) FROM ${jobsInStateSql('ready')} AND grp > turn)
         FROM turns WHERE turn IS NOT NULL)
       SELECT turn AS grp FROM turns WHERE turn IS NOT NULL LIMIT :count`,
       { name: plan.name, afterGroup, count: wanted + full.size },

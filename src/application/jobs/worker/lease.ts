@@ -5,7 +5,7 @@
  * that.
  */
 import type { Timer } from '../../../foundation/host/index.ts';
-import { Poller } from '../../background/index.ts';
+import { BackgroundPoller } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { JobStore } from '../store.ts';
@@ -19,7 +19,7 @@ export class InstanceLease {
   readonly #store: JobStore;
   readonly #context: ServiceContext;
   readonly #onLoss: () => void;
-  #heartbeat: Poller | undefined;
+  #heartbeat: BackgroundPoller | undefined;
   #expiry: Timer | undefined;
   #endMs = 0;
 
@@ -48,7 +48,7 @@ export class InstanceLease {
     this.#extend(sentMs);
 
     const every = { intervalMs: limits.heartbeatMs, status: 'lease of jobs not renewed' };
-    this.#heartbeat = new Poller(this.#context, every, () => this.#renew(member));
+    this.#heartbeat = new BackgroundPoller(this.#context, every, () => this.#renew(member));
     this.#heartbeat.within(limits.heartbeatMs);
     return member;
   }

@@ -4,7 +4,7 @@ import type { JobMetrics } from '../metrics.ts';
 import type { QueuePlan } from '../options.ts';
 import type { JobStore, RunSql } from '../store.ts';
 import { JobAttempt } from './attempt.ts';
-import { type ClaimedJob, type ClaimResult, claimJobs, promoteDueJobs } from './claim.ts';
+import { type ClaimedJob, claimJobs, type JobClaimResult, promoteDueJobs } from './claim.ts';
 import type { InstanceLease } from './lease.ts';
 import {
   type AttemptOutcome,
@@ -30,7 +30,7 @@ interface EndedAttempt {
 interface RoundResult {
   /** When the next delayed job is due. It is infinite if there is none, or if the round did not check. */
   readonly nextDueMs: number;
-  readonly claimed: ClaimResult | undefined;
+  readonly claimed: JobClaimResult | undefined;
 }
 
 const isSuspect = ({ interruptions }: ClaimedJob): boolean => interruptions >= limits.suspectAfter;
@@ -163,7 +163,7 @@ export class JobQueue {
     return isLargeBatch && ended.every(({ outcome }) => outcome.type === 'done');
   }
 
-  #hold({ jobs, lastGroup }: ClaimResult, owner: string): JobAttempt[] {
+  #hold({ jobs, lastGroup }: JobClaimResult, owner: string): JobAttempt[] {
     const { scope, lease, metrics } = this.#parts;
     this.#lastGroup = lastGroup ?? this.#lastGroup;
     if (!lease.isHeldBy(owner)) return [];

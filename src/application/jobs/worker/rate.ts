@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 
 /** A sliding window of job starts. A start counts until the end of its time slot has left the window. */
-export class RateWindow {
+export class JobRateWindow {
   readonly #rate: { readonly count: number; readonly perMs: number };
   readonly #nowMs: number;
   /** The end of each slot, and its count. */

@@ -1,4 +1,4 @@
-import { type JobStore, jobsInState } from '../store.ts';
+import { type JobStore, jobsInStateSql } from '../store.ts';
 
 export interface QueueSurvey {
   /** One entry for each non-empty state of each queue. `atMs` is the first due time of the delayed jobs. */
@@ -23,7 +23,7 @@ export async function surveyQueues(
   const queues = store.isSqlite ? 'json_each(:names)' : 'unnest(CAST(:names AS TEXT[])) AS value';
   const first = (state: string, order: string): string =>
     `SELECT '${state}' AS kind, value AS name,
-      (SELECT due FROM ${jobsInState(state, 'value')} ORDER BY ${order} LIMIT 1) AS number FROM ${queues}`;
+      (SELECT due FROM ${jobsInStateSql(state, 'value')} ORDER BY ${order} LIMIT 1) AS number FROM ${queues}`;
   const running = "holdfast_jobs WHERE service = :service AND state = 'running'";
 
   const rows = await store.query<{ kind: string; name: string; number: number | null }>(

@@ -16,7 +16,7 @@ class LeaseLost extends Error {}
  * Runs the jobs that have a transactional `handle`, a few transactions at a time. Attempts that may share a
  * transaction run in it one after the other. Another transaction opens only when the open ones are slow.
  */
-export class TransactionRunner {
+export class JobTransactionRunner {
   readonly #store: JobStore;
   readonly #clock: Clock;
   readonly #ended: Ended;

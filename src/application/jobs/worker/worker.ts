@@ -1,5 +1,5 @@
 import { after } from '../../../foundation/host/index.ts';
-import { type Drainable, Poller, settlesWithin } from '../../background/index.ts';
+import { BackgroundPoller, type Drainable, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
@@ -11,7 +11,7 @@ import { InstanceLease, LeaseTakeover } from './lease.ts';
 import { type AttemptOutcome, releaseJobs } from './outcomes.ts';
 import { JobQueue } from './queue.ts';
 import { surveyQueues } from './survey.ts';
-import { TransactionRunner } from './transactions.ts';
+import { JobTransactionRunner } from './transactions.ts';
 
 interface WorkerParts {
   readonly store: JobStore;
@@ -26,8 +26,8 @@ export class JobWorker implements Drainable {
   readonly #queues: ReadonlyMap<string, JobQueue>;
   readonly #lease: InstanceLease;
   readonly #takeover: LeaseTakeover;
-  readonly #transactions: TransactionRunner;
-  readonly #poller: Poller;
+  readonly #transactions: JobTransactionRunner;
+  readonly #poller: BackgroundPoller;
   #surveyAtMs = 0;
   #busyAtMs = 0;
   #isStarted = false;
@@ -46,11 +46,13 @@ export class JobWorker implements Drainable {
     );
 
     this.#takeover = new LeaseTakeover(store, scope);
-    this.#transactions = new TransactionRunner(store, scope.host.clock, (...ended) =>
+    this.#transactions = new JobTransactionRunner(store, scope.host.clock, (...ended) =>
       this.#ended(...ended),
     );
-    this.#poller = new Poller(scope, { intervalMs: limits.idlePollMs, status: 'jobs delayed' }, () =>
-      this.#tick(),
+    this.#poller = new BackgroundPoller(
+      scope,
+      { intervalMs: limits.idlePollMs, status: 'jobs delayed' },
+      () => this.#tick(),
     );
   }
 

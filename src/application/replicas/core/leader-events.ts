@@ -30,8 +30,8 @@ export type LeaderEffect<Token> =
   | { readonly type: 'check'; readonly replica: string }
   /** Asks for one `woken` event after this delay. It replaces any earlier `wake`. */
   | { readonly type: 'wake'; readonly afterMs: number }
-  | { readonly type: 'report'; readonly report: LeaderReport };
+  | { readonly type: 'report'; readonly report: LeaderDiscoveryReport };
 
-export type LeaderReport =
+export type LeaderDiscoveryReport =
   | { readonly type: 'found'; readonly replica: string }
   | { readonly type: 'lost'; readonly replica: string };

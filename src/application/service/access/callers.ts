@@ -3,21 +3,21 @@ import { areCallers, HoldfastError } from '../../../foundation/std/index.ts';
 import { callerOf, clusterTls, operatorIdentity } from '../../../foundation/tls/index.ts';
 
 /** Names of services. `'*'` stands for every service. The service itself and the operator need no entry. */
-export type Callers = readonly string[];
+export type AllowedCallers = readonly string[];
 
 /** The other services that may use each part of a service. It applies only under service identity. */
 export interface Allowed {
   /** The services that may call on behalf of a user. The default is none. */
-  readonly users?: Callers | undefined;
+  readonly users?: AllowedCallers | undefined;
   /** The services whose transactions may run this service's actions. The default is none. */
-  readonly actions?: Callers | undefined;
+  readonly actions?: AllowedCallers | undefined;
   /** The services that may read this service's events. The default is every service. */
-  readonly events?: Callers | undefined;
+  readonly events?: AllowedCallers | undefined;
   /** The services that may use the protocol of `acceptConnections`, as replicas do. The default is none. */
-  readonly connections?: Callers | undefined;
+  readonly connections?: AllowedCallers | undefined;
 }
 
-export const everyService: Callers = ['*'];
+export const everyService: AllowedCallers = ['*'];
 
 type Request = Parameters<typeof callerOf>[0];
 
@@ -28,7 +28,7 @@ export type CallerCheck = (request: Request) => void;
  * @internal `list` names the option for the error message. Without service identity every request passes,
  * except that an explicit list is still enforced between services in the same process.
  */
-export function callerCheck(callers?: Callers, list = 'the callers of this endpoint'): CallerCheck {
+export function callerCheck(callers?: AllowedCallers, list = 'the callers of this endpoint'): CallerCheck {
   const identity = clusterTls()?.identity;
   const names = new Set([operatorIdentity, ...(callers ?? [])]);
   if (names.has('*') && identity === undefined) return () => {};
@@ -59,7 +59,7 @@ export function checkClaim(request: Request, service: string): void {
 }
 
 /** Throws `invalid_argument` for malformed lists, and for a certificate that the registry would refuse. */
-export function checkIdentity(definition: {
+export function checkServiceIdentity(definition: {
   readonly name: string;
   readonly announce?: boolean | undefined;
   readonly allow?: Allowed | undefined;

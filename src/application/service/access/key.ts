@@ -4,7 +4,7 @@ import type { onRequestHookHandler } from 'fastify';
 import { acceptedKeys } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
-import { type Callers, callerCheck } from './callers.ts';
+import { type AllowedCallers, callerCheck } from './callers.ts';
 import { refuseCrossSite } from './cross-site.ts';
 
 /**
@@ -12,9 +12,9 @@ import { refuseCrossSite } from './cross-site.ts';
  * ...)`. Without a cluster key all requests pass except cross-origin browser requests. Under service
  * identity, the caller must also be one of `callers`.
  */
-export function keyGuard(
+export function clusterKeyGuard(
   clusterKey: string | undefined,
-  callers?: Callers,
+  callers?: AllowedCallers,
   list?: string,
 ): onRequestHookHandler {
   const hasKey = keyCheck(clusterKey);
@@ -42,8 +42,11 @@ export function hasMetricsToken(headers: IncomingHttpHeaders, token: string | un
 }
 
 /** Guards the metrics. A scraper sends the metrics token, or the key, as `Authorization: Bearer`. */
-export function scraperGuard({ clusterKey, metricsToken }: ServiceEnvironment): onRequestHookHandler {
-  const guard = keyGuard(clusterKey, [], 'the readers of its metrics: send HOLDFAST_METRICS_TOKEN');
+export function metricsScraperGuard({
+  clusterKey,
+  metricsToken,
+}: ServiceEnvironment): onRequestHookHandler {
+  const guard = clusterKeyGuard(clusterKey, [], 'the readers of its metrics: send HOLDFAST_METRICS_TOKEN');
   return function (request, reply, done) {
     const { headers } = request;
     if (hasMetricsToken(headers, metricsToken)) return done();

@@ -15,7 +15,7 @@ import type {
   HealthSwitch,
   ServerCall,
 } from '../../../network/grpc/index.ts';
-import { tooBusyError } from '../requests/intake.ts';
+import { tooBusyMessage } from '../requests/intake.ts';
 import type { PortContext } from '../requests/serving.ts';
 
 /** @internal Forwards a gRPC call, streaming the bytes of its messages without parsing them. */
@@ -139,7 +139,7 @@ export class GrpcTransport {
     if (intake.admission.tryEnter()) return undefined;
     this.#options.requests?.shed();
     const retryAfterMs = limits.retryAfterS * 1_000;
-    return new HoldfastError('unavailable', tooBusyError, { retryAfterMs, mayHaveExecuted: false });
+    return new HoldfastError('unavailable', tooBusyMessage, { retryAfterMs, mayHaveExecuted: false });
   }
 
   #around(call: ServerCall, handle: () => void): void {

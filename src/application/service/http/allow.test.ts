@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { AllowedMethods } from './allow.ts';
+import { AllowedMethodFinder } from './allow.ts';
 
-const allowed = new AllowedMethods();
+const allowed = new AllowedMethodFinder();
 allowed.add('GET', '/orders');
 allowed.add(['POST', 'PUT'], '/orders');
 allowed.add('GET', '/orders/:id');

@@ -2,7 +2,7 @@
  * Finds the methods of a path after the router found no route, to distinguish 405 from 404. Patterns use
  * find-my-way's syntax, and a parameter's regular expression is treated as matching anything.
  */
-export class AllowedMethods {
+export class AllowedMethodFinder {
   readonly #patterns: { readonly pattern: RegExp; readonly methods: readonly string[] }[] = [];
 
   add(methods: string | readonly string[], url: string): void {

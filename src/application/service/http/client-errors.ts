@@ -26,7 +26,7 @@ const lineSeen = Symbol('lineSeen');
 type NotedSocket = Socket & { [lineSeen]?: boolean };
 
 /** Responds to input that never became a request (floods, garbage, endless headers), then closes. */
-export class ClientErrors {
+export class ClientErrorResponder {
   readonly #options: ClientErrorOptions;
   readonly #closing = new WeakSet<Socket>();
 

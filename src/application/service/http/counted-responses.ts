@@ -1,7 +1,7 @@
 import type * as http from 'node:http';
 import type { Socket } from 'node:net';
 import { addresseeHeader, mustEchoAddressee } from '../../../network/calls/serving/index.ts';
-import type { Connections, ConnectionsOptions } from '../port/connections.ts';
+import type { ConnectionTracker, ConnectionTrackerOptions } from '../port/connections.ts';
 import { recordResponseSent } from './served.ts';
 
 const { ServerResponse } = process.getBuiltinModule('node:http');
@@ -15,12 +15,12 @@ type End = (...args: unknown[]) => http.ServerResponse;
  * decided when the headers are written.
  */
 export function connectionAwareResponseClass(
-  connections: Connections,
+  connections: ConnectionTracker,
   {
     clientErrors,
     clock,
     isMisdirected,
-  }: ConnectionsOptions & {
+  }: ConnectionTrackerOptions & {
     readonly isMisdirected?: ((headers: http.IncomingHttpHeaders) => boolean) | undefined;
   },
   isDraining: () => boolean,

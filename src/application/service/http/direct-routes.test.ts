@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { isRefused } from '../testing/raw-connection.ts';
+import { isPortRefused } from '../testing/raw-connection.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
 
 /** Both paths serve `PUT /notes/:id`, and say which one did. The note `held` waits in `held`. */
@@ -93,7 +93,7 @@ it('finishes a request in a drain, and closes idle connections', async () => {
   await expect.poll(() => held.length).toBe(1);
   const drained = service.drain();
   await idle.ended();
-  expect(await isRefused(service.port)).toBe(true);
+  expect(await isPortRefused(service.port)).toBe(true);
   held[0]();
   expect(await busy.answer()).toMatchObject({ status: 200, headers: { connection: 'close' } });
   await Promise.all([busy.ended(), drained]);

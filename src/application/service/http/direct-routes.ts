@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { runInContext } from '../../../network/calls/serving/index.ts';
 import { toErrorResponse } from '../errors.ts';
-import type { DirectPort, DirectReply, DirectRoute } from '../port/front.ts';
+import type { DirectReply, DirectRoute, DirectRoutesPort } from '../port/front.ts';
 import { writeBatched } from '../requests/batching.ts';
 import { errorResponseFor, type ServedRequest } from '../requests/served-request.ts';
 import type { PortContext } from '../requests/serving.ts';
@@ -30,7 +30,7 @@ export class DirectRoutes {
   }
 
   /** Takes a paused connection and its first bytes. */
-  accept(socket: Socket, first: Buffer, port: DirectPort): void {
+  accept(socket: Socket, first: Buffer, port: DirectRoutesPort): void {
     let isBusy = false;
     let waiting: Buffer | undefined;
     const take = (bytes: Buffer): void => {
@@ -62,7 +62,7 @@ export class DirectRoutes {
   }
 
   /** Returns false, without any effect, if the app must serve the request. */
-  #serve(socket: Socket, bytes: Buffer, port: DirectPort, responded: () => void): boolean {
+  #serve(socket: Socket, bytes: Buffer, port: DirectRoutesPort, responded: () => void): boolean {
     const { host, intake } = this.#options;
     const raw = this.#parse(bytes);
     if (raw === undefined) return false;

@@ -12,22 +12,22 @@ import { type ErrorResponse, refusal, toErrorResponse } from '../errors.ts';
 import type { PortListener } from '../port/listener.ts';
 import { errorResponseFor, type ServedRequest } from '../requests/served-request.ts';
 import type { PortContext } from '../requests/serving.ts';
-import { AllowedMethods } from './allow.ts';
+import { AllowedMethodFinder } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
-import type { ClientErrors } from './client-errors.ts';
-import { lazyCompilers, markCompilersAsDefault } from './schema-compilers.ts';
+import type { ClientErrorResponder } from './client-errors.ts';
+import { lazySchemaCompilers, markCompilersAsDefault } from './schema-compilers.ts';
 import { recordHandlerPromise, servedRequestOf } from './served.ts';
 import type { HttpTransport } from './transport.ts';
 
 export interface HttpOptions extends PortContext {
   readonly listener: PortListener;
   readonly transport: HttpTransport;
-  readonly clientErrors: ClientErrors;
+  readonly clientErrors: ClientErrorResponder;
   readonly rewriteUrl?: ((url: string, method: string) => string) | undefined;
 }
 
 /** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
-export function createApp(options: HttpOptions): FastifyInstance {
+export function createFastifyApp(options: HttpOptions): FastifyInstance {
   const { listener, transport, clientErrors, limits, rewriteUrl } = options;
   const app = fastify({
     serverFactory: (handle) => {
@@ -38,7 +38,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
     ...(rewriteUrl && {
       rewriteUrl: (raw: IncomingMessage) => rewriteUrl(raw.url ?? '', raw.method ?? ''),
     }),
-    schemaController: { compilersFactory: lazyCompilers() },
+    schemaController: { compilersFactory: lazySchemaCompilers() },
     bodyLimit: limits.bodyBytesMax,
     // Start-up work, such as reading a journal, has no time limit.
     pluginTimeout: 0,
@@ -77,7 +77,7 @@ function noteRoutes(app: FastifyInstance): void {
 
 /** Responds 404, or 405 with the methods that the path supports, without reading the request body. */
 function handleUnknownRoutes(app: FastifyInstance, options: HttpOptions): void {
-  const allowed = new AllowedMethods();
+  const allowed = new AllowedMethodFinder();
   app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));
   app.register(async (scope) => {
     scope.removeAllContentTypeParsers();

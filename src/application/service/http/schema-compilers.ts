@@ -8,7 +8,7 @@ type Factories = NonNullable<NonNullable<FastifyServerOptions['schemaController'
  * Fastify's default schema compilers, loaded by the first route that has a schema. Fastify would load Ajv and
  * fast-json-stringify with every app, which is a third of its start-up time.
  */
-export function lazyCompilers(): Factories {
+export function lazySchemaCompilers(): Factories {
   return {
     buildValidator: lazily('@fastify/ajv-compiler'),
     buildSerializer: lazily('@fastify/fast-json-stringify-compiler'),

@@ -19,7 +19,7 @@ export function toOriginForm(request: IncomingMessage): boolean {
 }
 
 /** Whether there is exactly one valid Host (RFC 9112, 3.2). node:http would keep the first of several. */
-export function hasOneHost({ headers, rawHeaders }: IncomingMessage): boolean {
+export function hasOneHostHeader({ headers, rawHeaders }: IncomingMessage): boolean {
   if (headers.host === undefined || !isAuthority(headers.host)) return false;
   let count = 0;
   for (let index = 0; index < rawHeaders.length; index += 2) {

@@ -4,12 +4,12 @@ import { runInContext } from '../../../network/calls/serving/index.ts';
 import { type ErrorResponse, errorHeaders, refusal } from '../errors.ts';
 import { isAlwaysAnswered } from '../lifecycle/health.ts';
 import { deferToEndOfTurn } from '../requests/batching.ts';
-import { tooBusyError } from '../requests/intake.ts';
+import { tooBusyMessage } from '../requests/intake.ts';
 import type { ServedRequest } from '../requests/served-request.ts';
 import type { PortContext } from '../requests/serving.ts';
-import type { ClientErrors } from './client-errors.ts';
+import type { ClientErrorResponder } from './client-errors.ts';
 import { attachServedRequest, handlerPromiseOf, servedRequestOf } from './served.ts';
-import { hasOneHost, toOriginForm } from './target.ts';
+import { hasOneHostHeader, toOriginForm } from './target.ts';
 
 /** As Fastify reads it: `type/subtype`, then parameters. */
 const mediaType = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+\s*(;|$)/;
@@ -17,11 +17,11 @@ const mediaType = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+\s*(;|$)/;
 /** Carries requests from node:http to the Fastify app. It is on the hot path, so it allocates very little. */
 export class HttpTransport {
   readonly #serving: PortContext;
-  readonly #clientErrors: ClientErrors;
+  readonly #clientErrors: ClientErrorResponder;
   /** Fastify's own handler, known once the app is made. */
   #handle: RequestListener | undefined;
 
-  constructor(serving: PortContext, clientErrors: ClientErrors) {
+  constructor(serving: PortContext, clientErrors: ClientErrorResponder) {
     this.#serving = serving;
     this.#clientErrors = clientErrors;
   }
@@ -56,7 +56,7 @@ export class HttpTransport {
       this.#start(response);
     } else {
       requests?.shed();
-      this.#refuse(response, { ...refusal(503, tooBusyError), retryAfterS: limits.retryAfterS });
+      this.#refuse(response, { ...refusal(503, tooBusyMessage), retryAfterS: limits.retryAfterS });
     }
   };
 
@@ -89,7 +89,7 @@ export class HttpTransport {
   #refusalOf(request: IncomingMessage): ErrorResponse | undefined {
     const { intake } = this.#serving;
     const { headers } = request;
-    if (headers.host === undefined ? request.httpVersion === '1.1' : !hasOneHost(request)) {
+    if (headers.host === undefined ? request.httpVersion === '1.1' : !hasOneHostHeader(request)) {
       return refusal(400, 'Send the Host header once, with one host name and an optional port.');
     }
     if (intake.isMisdirected(headers)) {

@@ -3,7 +3,7 @@ import { Agent, request } from 'node:http';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceLimits } from '../limits.ts';
-import { isRefused } from '../testing/raw-connection.ts';
+import { isPortRefused } from '../testing/raw-connection.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
 /** A service that records the requests it executes, and whose `/slow` waits for `release`. */
@@ -54,7 +54,7 @@ describe('a keep-alive connection during a drain', () => {
     const drained = service.drain();
     const ready = await first.send('GET', '/ready').answer();
     expect(ready).toMatchObject({ status: 503, body: '{"status":"draining"}', headers: closes });
-    await expect.poll(() => isRefused(service.port)).toBe(true);
+    await expect.poll(() => isPortRefused(service.port)).toBe(true);
     const served = await second.send('POST', '/two', [], '{}').answer();
     expect(served).toMatchObject({ status: 200, body: '{"quick":true}', headers: closes });
     await Promise.all([first.ended(), second.ended()]);

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import { grpcService, Health } from '../../../network/grpc/index.ts';
 import type { ServiceLimits } from '../limits.ts';
-import { isRefused } from '../testing/raw-connection.ts';
+import { isPortRefused } from '../testing/raw-connection.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
 const stops: (() => unknown)[] = [];
@@ -125,7 +125,7 @@ it('a connection accepted before the port closed has its first call served', asy
   const socket = connect({ port: subject.service.port, host: '127.0.0.1' });
   await once(socket, 'connect');
   const drained = subject.service.drain();
-  await expect.poll(() => isRefused(subject.service.port)).toBe(true);
+  await expect.poll(() => isPortRefused(subject.service.port)).toBe(true);
   const session = open(subject, socket);
   const goaway = once(session, 'goaway');
   expect(await call(session)).toBe('ok');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ServiceDefinition } from '../define.ts';
-import { isRefused } from '../testing/raw-connection.ts';
+import { isPortRefused } from '../testing/raw-connection.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
 import type { StartOptions } from './running.ts';
 
@@ -25,7 +25,7 @@ it('a drain closes idle connections and refuses new ones', async () => {
   await used.send('GET', '/health').answer();
   await service.drain();
   await Promise.all([used.ended(), silent.ended()]);
-  expect(await isRefused(service.port)).toBe(true);
+  expect(await isPortRefused(service.port)).toBe(true);
   expect(service.state).toBe('draining');
 });
 
@@ -39,7 +39,7 @@ it('accepts new connections during HOLDFAST_DRAIN_DELAY_MS, without a registry',
   expect(await (await connect()).send('GET', '/slow').answer()).toMatchObject({ status: 200 });
   expect(await (await connect()).send('GET', '/ready').answer()).toMatchObject({ status: 503 });
   await drained;
-  expect(await isRefused(service.port)).toBe(true);
+  expect(await isPortRefused(service.port)).toBe(true);
 });
 
 it('a drain finishes a request in flight and responds with Connection: close', async () => {
@@ -47,7 +47,7 @@ it('a drain finishes a request in flight and responds with Connection: close', a
   const connection = (await connect()).send('GET', '/slow');
   await reached.promise;
   const drained = service.drain();
-  await expect.poll(() => isRefused(service.port)).toBe(true);
+  await expect.poll(() => isPortRefused(service.port)).toBe(true);
   release.resolve();
   const answer = await connection.answer();
   expect(answer).toMatchObject({ status: 200, body: '{"done":true}', headers: { connection: 'close' } });

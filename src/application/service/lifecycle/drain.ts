@@ -13,7 +13,7 @@ import type { RegistryConnection } from './registration.ts';
 import { within } from './waiting.ts';
 
 /** The parts of a running service that a drain must shut down. */
-export interface DrainParts {
+export interface DrainDependencies {
   readonly clock: Clock;
   readonly limits: ServiceLimits;
   /** The port stays open at least this long, for load balancers that do not watch the registry. */
@@ -37,7 +37,7 @@ export interface DrainParts {
  * callers have had time to notice. Requests in flight, and new ones on open connections, may finish within
  * `limits.drainTimeoutMs`; the rest is aborted. `timeoutMs` bounds the whole drain.
  */
-export async function drainService(parts: DrainParts, timeoutMs?: number): Promise<void> {
+export async function drainService(parts: DrainDependencies, timeoutMs?: number): Promise<void> {
   const { clock, limits, log, listener, intake, grpc, registry } = parts;
   const endMs = clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY);
   const atMost = (boundMs: number): number => Math.max(0, Math.min(boundMs, endMs - clock.nowMs()));
@@ -84,13 +84,13 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
   await parts.telemetry.close(atMost(limits.telemetryFlushMs));
 }
 
-function inFlight({ intake, grpc, listener }: DrainParts): number {
+function inFlight({ intake, grpc, listener }: DrainDependencies): number {
   return intake.inFlight + (grpc?.inFlight ?? 0) + listener.inFlight;
 }
 
 /** Waits for all connections to close, for handlers that outlive their callers, and for links to empty. */
 async function finished(
-  { intake, grpc, linkEndpoints }: DrainParts,
+  { intake, grpc, linkEndpoints }: DrainDependencies,
   closed: Promise<unknown>,
 ): Promise<void> {
   await closed;

@@ -1,7 +1,7 @@
 import type { FastifyInstance, onRequestHookHandler } from 'fastify';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { InstanceState } from '../../../network/calls/index.ts';
-import type { DrainParts } from './drain.ts';
+import type { DrainDependencies } from './drain.ts';
 import { internalPrefix } from './health.ts';
 import type { RunningService } from './running.ts';
 import { within } from './waiting.ts';
@@ -23,7 +23,7 @@ export function addEjectionRoutes(
   app.delete(ejectionPath, options, async () => ({ state: await setEjected(false) }));
 }
 
-type EjectionParts = Pick<DrainParts, 'clock' | 'limits' | 'registry' | 'setState'>;
+type EjectionParts = Pick<DrainDependencies, 'clock' | 'limits' | 'registry' | 'setState'>;
 
 /** Resolves to the instance's state once the reachable registries have notified callers. */
 export async function setEjected(

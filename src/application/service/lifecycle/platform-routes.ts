@@ -5,7 +5,7 @@ import { addFaultRoutes } from '../faults/faults.ts';
 import { addCallsRoute } from '../outbound/calls.ts';
 import { addReplacedAttemptRoute } from '../requests/replaced-route.ts';
 import type { PortContext } from '../requests/serving.ts';
-import { settingsOf } from '../settings/settings.ts';
+import { effectiveSettingsOf } from '../settings/settings.ts';
 import type { ServiceDatabase } from '../storage/database.ts';
 import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
 import { addEjectionRoutes } from './ejection.ts';
@@ -37,5 +37,5 @@ export function addPlatformRoutes(
   addEjectionRoutes(app, parts.setEjected, requireKey);
   addReplacedAttemptRoute(app, intake.replaced, env.clusterKey);
   addCallsRoute(app, parts.allCalls, requireKey);
-  app.get(`${internalPrefix}settings`, { onRequest: requireKey }, () => settingsOf(env, limits));
+  app.get(`${internalPrefix}settings`, { onRequest: requireKey }, () => effectiveSettingsOf(env, limits));
 }

@@ -5,7 +5,7 @@ import type { ServiceDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import { serviceLogger } from '../logger.ts';
 import { parseEnvironment } from '../settings/environment.ts';
-import type { RunningService, StartOptions, StateUpdate } from './running.ts';
+import type { InstanceStateUpdate, RunningService, StartOptions } from './running.ts';
 
 type Start = (
   hooks: Required<Pick<StartOptions, 'log' | 'onState' | 'onBug'>>,
@@ -106,7 +106,7 @@ class ProcessLifecycle {
     process.exit(1);
   }
 
-  #notifyParent(news: Partial<StateUpdate>): void {
+  #notifyParent(news: Partial<InstanceStateUpdate>): void {
     if (process.connected !== true) return;
     // The parent may die at any moment; `disconnect` reports it.
     process.send?.({ type: 'state', ...news }, undefined, {}, () => {});

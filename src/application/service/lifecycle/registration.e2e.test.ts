@@ -6,7 +6,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { CallContext, currentContext, runInContext } from '../../../network/calls/index.ts';
 import type { ServiceDefinition } from '../define.ts';
-import { ask } from '../testing/ask.ts';
+import { sendTestRequest } from '../testing/ask.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
 
 interface Seen {
@@ -126,14 +126,14 @@ describe('a service with a registry', () => {
     servicePort = service.port;
     await expect.poll(() => seen.length).toBe(1);
     const ejection = (method: string, key = 'k3y') =>
-      ask(method, url('/_holdfast/ejection'), undefined, { 'x-holdfast-key': key });
+      sendTestRequest(method, url('/_holdfast/ejection'), undefined, { 'x-holdfast-key': key });
     expect((await ejection('PUT', 'wrong')).status).toBe(401);
     for (const [method, state, ready] of [
       ['PUT', 'ejected', 503],
       ['DELETE', 'ready', 200],
     ] as const) {
       expect(await ejection(method)).toMatchObject({ status: 200, body: { state } });
-      expect(await ask('GET', url('/ready'), undefined, {})).toMatchObject({
+      expect(await sendTestRequest('GET', url('/ready'), undefined, {})).toMatchObject({
         status: ready,
         body: { status: state },
       });

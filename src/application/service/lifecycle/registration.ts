@@ -6,7 +6,7 @@ import type { Discovery, DiscoveryView, Instance, InstanceState } from '../../..
 import { fixedDiscovery, instanceAt } from '../../../network/calls/serving/index.ts';
 import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
 import type { Announcement, RegistryClient, RegistryEvent } from '../../../network/registry/index.ts';
-import { isLoopback, isWildcard, type ServiceEnvironment } from '../settings/environment.ts';
+import { isLoopback, isWildcardHost, type ServiceEnvironment } from '../settings/environment.ts';
 import { whenReachable } from './reachable.ts';
 
 /** A service's use of the registry: discovering other services and registering this instance. */
@@ -174,7 +174,7 @@ function parseAddress(service: string, address: string): Instance {
  */
 export function announcedHost({ host, advertiseHost, registries }: ServiceEnvironment): string {
   if (advertiseHost !== undefined) return advertiseHost;
-  if (!isWildcard(host)) return host;
+  if (!isWildcardHost(host)) return host;
   const isLocal = registries.every((registry) => isLoopback(new URL(registry).hostname));
   return isLocal ? '127.0.0.1' : hostname();
 }

@@ -26,7 +26,7 @@ export interface StartOptions {
   readonly limits?: Partial<ServiceLimits> | undefined;
   /** Replaces the logger that the environment configures. */
   readonly log?: Logger | undefined;
-  readonly onState?: ((news: StateUpdate) => void) | undefined;
+  readonly onState?: ((news: InstanceStateUpdate) => void) | undefined;
   /**
    * Called when a handler's assertion has failed, after the response. By default the error is thrown
    * uncaught.
@@ -34,7 +34,7 @@ export interface StartOptions {
   readonly onBug?: ((error: AssertionFailure) => void) | undefined;
 }
 
-export interface StateUpdate {
+export interface InstanceStateUpdate {
   readonly state: InstanceState;
   readonly port: number;
   /** Identifies this run of the instance in the registry. */

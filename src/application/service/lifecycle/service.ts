@@ -3,23 +3,23 @@ import type { FastifyInstance } from 'fastify';
 import { type AssertionFailure, must } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { Instance, InstanceState } from '../../../network/calls/index.ts';
-import { addresseeMetadata, outsideContext } from '../../../network/calls/serving/index.ts';
-import { type Callers, everyService } from '../access/callers.ts';
-import { keyGuard } from '../access/key.ts';
+import { addresseeMetadata, outsideRequestContext } from '../../../network/calls/serving/index.ts';
+import { type AllowedCallers, everyService } from '../access/callers.ts';
+import { clusterKeyGuard } from '../access/key.ts';
 import { logKeyChanges } from '../access/key-changes.ts';
 import { exposureWarnings } from '../access/plaintext.ts';
 import type { ServiceContext, ServiceDefinition } from '../define.ts';
-import { withFallback } from '../errors.ts';
+import { withErrorBodyFallback } from '../errors.ts';
 import type { GrpcTransport } from '../grpc/grpc.ts';
-import { ClientErrors } from '../http/client-errors.ts';
-import { createApp } from '../http/http.ts';
+import { ClientErrorResponder } from '../http/client-errors.ts';
+import { createFastifyApp } from '../http/http.ts';
 import { HttpTransport } from '../http/transport.ts';
 import { limits as defaultLimits, type ServiceLimits } from '../limits.ts';
 import type { LinkEndpoints } from '../links/link-endpoints.ts';
-import { noOutbound, openOutbound } from '../outbound/outbound.ts';
+import { noOutboundClients, openOutboundClients } from '../outbound/outbound.ts';
 import type { DirectRoute } from '../port/front.ts';
 import { PortListener } from '../port/listener.ts';
-import { addressOf, checkPort, openPort } from '../port/open-port.ts';
+import { checkPortIsFree, formatHostAndPort, openPort } from '../port/open-port.ts';
 import { type AcceptSocket, customProtocol, customProtocolRefusal } from '../port/own-protocol.ts';
 import { PortTls } from '../port/port-tls.ts';
 import type { Endpoint } from '../requests/endpoints.ts';
@@ -29,8 +29,9 @@ import type { ServiceEnvironment } from '../settings/environment.ts';
 import { ServiceDatabase } from '../storage/database.ts';
 import { messageHandler } from '../telemetry/messages.ts';
 import { ServiceTelemetry } from '../telemetry/telemetry.ts';
+import { reportBug } from './bugs.ts';
 import type { ColocatedService, Colocation } from './colocation.ts';
-import { type DrainParts, drainService } from './drain.ts';
+import { type DrainDependencies, drainService } from './drain.ts';
 import { setEjected } from './ejection.ts';
 import { addPlatformRoutes } from './platform-routes.ts';
 import { announcedHost, RegistryConnection } from './registration.ts';
@@ -49,11 +50,11 @@ export class Service implements ColocatedService {
   readonly #env: ServiceEnvironment;
   readonly #limits: ServiceLimits;
   readonly #registry: RegistryConnection;
-  #outbound = noOutbound;
+  #outbound = noOutboundClients;
   readonly #intake: RequestIntake;
   readonly #serving: PortContext;
   readonly #transport: HttpTransport;
-  readonly #clientErrors: ClientErrors;
+  readonly #clientErrors: ClientErrorResponder;
   readonly #telemetry: ServiceTelemetry;
   readonly #database = new ServiceDatabase();
   readonly #drainCallbacks: (() => unknown)[] = [];
@@ -84,7 +85,7 @@ export class Service implements ColocatedService {
     this.log = log;
     this.#tls = PortTls.open(definition, env, log);
     const limits = { ...defaultLimits, ...definition.limits, ...options.limits };
-    const errorBody = withFallback(definition.errorBody, log);
+    const errorBody = withErrorBodyFallback(definition.errorBody, log);
     this.#limits = limits;
     const addresses = definition.addresses?.(env.variables) ?? {};
     const onListed = (): void => this.#onListed();
@@ -104,9 +105,9 @@ export class Service implements ColocatedService {
       host,
       colocation,
     });
-    this.#clientErrors = new ClientErrors({ clock, limits, errorBody });
+    this.#clientErrors = new ClientErrorResponder({ clock, limits, errorBody });
     const { requests } = this.#telemetry;
-    const onBug = (error: AssertionFailure): void => this.#onBug(error);
+    const onBug = (error: AssertionFailure): void => reportBug(error, this.log, options.onBug);
     const names = [this.name, options.env?.HOLDFAST_SERVICE ?? this.name];
     this.#intake = new RequestIntake(names, { host, limits, errorBody, log, requests, onBug });
     this.#serving = this.#intake.serving;
@@ -131,7 +132,7 @@ export class Service implements ColocatedService {
   }
 
   get address(): string {
-    return addressOf(this.host, this.#port);
+    return formatHostAndPort(this.host, this.#port);
   }
 
   get state(): InstanceState {
@@ -199,7 +200,7 @@ export class Service implements ColocatedService {
   }
 
   drain(timeoutMs?: number): Promise<void> {
-    this.#drained ??= outsideContext(drainService, this.#parts(), timeoutMs);
+    this.#drained ??= outsideRequestContext(drainService, this.#parts(), timeoutMs);
     return this.#drained;
   }
 
@@ -207,14 +208,17 @@ export class Service implements ColocatedService {
   async #checkPort(): Promise<void> {
     const port = this.#requestedPort;
     if (port !== 0 && this.#options.sharesPort !== 'further')
-      await checkPort(this.host, port, this.#limits.portCheckMs);
+      await checkPortIsFree(this.host, port, this.#limits.portCheckMs);
   }
 
   async #openClients(): Promise<void> {
     await this.#registry.open({ isNeededNow: this.#definition.calls !== false });
     const { discovery } = this.#registry;
     const options = { host: this.#options.host, discovery, zone: this.#env.zone, links: this.#env };
-    this.#outbound = await openOutbound(this.#definition, { ...options, ...this.#telemetry.callsObserver });
+    this.#outbound = await openOutboundClients(this.#definition, {
+      ...options,
+      ...this.#telemetry.callsObserver,
+    });
   }
 
   async #build(config: unknown): Promise<void> {
@@ -226,7 +230,7 @@ export class Service implements ColocatedService {
     const listener = await this.#createListener(context);
     const { rewriteUrl } = this.#definition;
     const parts = { listener, transport: this.#transport, clientErrors: this.#clientErrors, rewriteUrl };
-    const app = createApp({ ...this.#serving, ...parts });
+    const app = createFastifyApp({ ...this.#serving, ...parts });
     this.#app = app;
 
     addPlatformRoutes(app, context, {
@@ -261,8 +265,8 @@ export class Service implements ColocatedService {
       env: this.#env,
       config,
       meter: this.#telemetry.meter,
-      requireKey: keyGuard(this.#env.clusterKey),
-      requireCaller: (...services) => keyGuard(this.#env.clusterKey, services),
+      requireKey: clusterKeyGuard(this.#env.clusterKey),
+      requireCaller: (...services) => clusterKeyGuard(this.#env.clusterKey, services),
       allowed: this.#definition.allow,
       onDrain: (end) => this.#drainCallbacks.push(end),
       notificationRelay: colocation?.notificationRelay,
@@ -302,7 +306,7 @@ export class Service implements ColocatedService {
     must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
-  #acceptConnections(magic: Uint8Array, callers: Callers | undefined, accept: AcceptSocket): void {
+  #acceptConnections(magic: Uint8Array, callers: AllowedCallers | undefined, accept: AcceptSocket): void {
     const { network } = this.#options.host;
     const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
     listener.speak(customProtocol({ magic, callers, accept, network, log: this.log }));
@@ -369,18 +373,7 @@ export class Service implements ColocatedService {
     this.#options.onState?.({ state: this.#state, port: this.#port, incarnation, listed });
   }
 
-  #onBug(error: AssertionFailure): void {
-    this.log.fatal({ error });
-    if (this.#options.onBug !== undefined) {
-      this.#options.onBug(error);
-      return;
-    }
-    setImmediate(() => {
-      throw error;
-    });
-  }
-
-  #parts(): DrainParts {
+  #parts(): DrainDependencies {
     return {
       clock: this.#options.host.clock,
       limits: this.#limits,

@@ -1,5 +1,5 @@
-import { outsideContext } from '../../../network/calls/serving/index.ts';
-import { checkIdentity } from '../access/callers.ts';
+import { outsideRequestContext } from '../../../network/calls/serving/index.ts';
+import { checkServiceIdentity } from '../access/callers.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { serviceLogger } from '../logger.ts';
 import { checkRealHost } from '../port/open-port.ts';
@@ -19,7 +19,7 @@ export async function startService(
 ): Promise<RunningService> {
   checkRealHost(options.host);
   // The service outlives a request that starts it, so it must not inherit its trace or its deadline.
-  return outsideContext(start, definition, options);
+  return outsideRequestContext(start, definition, options);
 }
 
 /** @internal Like `startService`, for one of several services that `holdfast serve` runs. */
@@ -28,13 +28,13 @@ export function startColocated(
   options: StartOptions,
   colocation: Colocation,
 ): Promise<ColocatedService> {
-  return outsideContext(start, definition, { ...options, colocation });
+  return outsideRequestContext(start, definition, { ...options, colocation });
 }
 
 async function start(definition: ServiceDefinition, options: ServiceOptions): Promise<Service> {
   const config = readVariables(definition.env ?? {}, options.env ?? {});
   const env = parseEnvironment(options.env ?? {}, options.listenOn);
-  checkIdentity(definition);
+  checkServiceIdentity(definition);
 
   const log = options.log ?? serviceLogger(definition, options.host, env);
   const service = new Service(definition, options, env, log);

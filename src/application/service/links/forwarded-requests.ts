@@ -21,7 +21,7 @@ export function refuseForwarded(stream: LinkStream): StreamHandlers {
 }
 
 /** Carries the HTTP requests that a gateway forwards over a link, each on a stream of its own. */
-export class ForwardedRequests {
+export class ForwardedRequestServer {
   readonly #serving: LinkServing;
   readonly #router: EndpointRouter;
   readonly #parse: ReturnType<typeof rawRequestParser>;

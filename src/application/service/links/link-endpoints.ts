@@ -30,10 +30,10 @@ import {
   type StreamHandlers,
 } from '../../../network/link/index.ts';
 import { callerCheck } from '../access/callers.ts';
-import { paramsOf, prototypeKeyPattern, queryOf } from '../requests/endpoint-router.ts';
+import { parseQueryString, pathParametersOf, prototypeKeyPattern } from '../requests/endpoint-router.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from '../requests/endpoints.ts';
 import type { PortContext } from '../requests/serving.ts';
-import { ForwardedRequests, refuseForwarded } from './forwarded-requests.ts';
+import { ForwardedRequestServer, refuseForwarded } from './forwarded-requests.ts';
 import { LinkDrainBarrier } from './link-delivery.ts';
 
 export interface LinkEndpointsOptions extends PortContext {
@@ -61,7 +61,7 @@ export class LinkEndpoints {
    */
   readonly #links = new Map<string | undefined, Links>();
   readonly #delivery: LinkDrainBarrier;
-  readonly #forwarded: ForwardedRequests | undefined;
+  readonly #forwarded: ForwardedRequestServer | undefined;
   /** The addresses and the caller of each accepted connection. */
   readonly #sockets = new WeakMap<object, EndpointRequest['socket']>();
   #registered: { readonly address: string; readonly session: string } | undefined;
@@ -72,7 +72,7 @@ export class LinkEndpoints {
     const delivery = new LinkDrainBarrier(options);
     this.#delivery = delivery;
     if (options.takesForwarded)
-      this.#forwarded = new ForwardedRequests(endpoints, { ...options, delivery });
+      this.#forwarded = new ForwardedRequestServer(endpoints, { ...options, delivery });
     const served = endpoints.filter(({ needsHttp }) => !needsHttp);
     this.#routes = new Map(
       served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, guarded(endpoint)]),
@@ -207,8 +207,8 @@ export class LinkEndpoints {
       if (target === template && !template.includes(':'))
         return { params: empty, query: empty, headers, body, socket };
       const [path = '', search = ''] = target.split('?', 2);
-      const params = paramsOf(template.split('/'), path.split('/'));
-      return { params, query: queryOf(search), headers, body, socket };
+      const params = pathParametersOf(template.split('/'), path.split('/'));
+      return { params, query: parseQueryString(search), headers, body, socket };
     } catch {
       return undefined;
     }

@@ -10,7 +10,7 @@ import {
   type UpstreamState,
 } from '../../../network/calls/index.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
-import { logCalls } from './calls.ts';
+import { logUpstreamChanges } from './calls.ts';
 
 const cleanups: (() => unknown)[] = [];
 
@@ -132,7 +132,7 @@ it('logs a failed attempt with its error and the skipped instances', () => {
     error: new HoldfastError('unavailable', 'echo-a-1 disconnected before its response was complete.'),
     spanId: '',
   };
-  logCalls(attempt, log as unknown as Logger);
+  logUpstreamChanges(attempt, log as unknown as Logger);
   expect(lines).toEqual([
     [
       'attempt',

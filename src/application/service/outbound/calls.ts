@@ -7,7 +7,7 @@ import { internalPrefix } from '../lifecycle/health.ts';
 /** The services that this one calls: a list of names, or a policy for each name. */
 export type Upstreams = readonly string[] | Readonly<Record<string, UpstreamPolicy>>;
 
-export function policiesOf(upstreams: Upstreams): Readonly<Record<string, UpstreamPolicy>> {
+export function upstreamPoliciesOf(upstreams: Upstreams): Readonly<Record<string, UpstreamPolicy>> {
   return Array.isArray(upstreams) ? {} : (upstreams as Readonly<Record<string, UpstreamPolicy>>);
 }
 
@@ -32,7 +32,7 @@ export function addCallsRoute(
 }
 
 /** Logs state changes of upstream instances. */
-export function logCalls(event: CallsEvent, log: Logger): void {
+export function logUpstreamChanges(event: CallsEvent, log: Logger): void {
   switch (event.type) {
     case 'attempt-ended': {
       if (!log.enables('debug')) return;

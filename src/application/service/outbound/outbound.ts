@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Calls, CallsOptions, Discovery } from '../../../network/calls/index.ts';
 import type { ServiceDefinition } from '../define.ts';
-import { policiesOf, upstreamNamesOf } from './calls.ts';
+import { upstreamNamesOf, upstreamPoliciesOf } from './calls.ts';
 
 /** The clients through which a service calls others. */
 export interface OutboundClients {
@@ -12,14 +12,14 @@ export interface OutboundClients {
 }
 
 /** Loads the client, unless the definition says that the service makes no calls. */
-export async function openOutbound(
+export async function openOutboundClients(
   definition: ServiceDefinition,
   options: CallsOptions,
 ): Promise<OutboundClients> {
-  if (definition.calls === false) return noOutbound;
+  if (definition.calls === false) return noOutboundClients;
   const { createCalls } = await import('../../../network/calls/index.ts');
   const { upstreams = [] } = definition;
-  const calls = createCalls({ ...options, policies: policiesOf(upstreams) });
+  const calls = createCalls({ ...options, policies: upstreamPoliciesOf(upstreams) });
   for (const upstream of upstreamNamesOf(upstreams)) calls.prepare(upstream);
   const all = [calls];
   const callsBy = (discovery: Discovery): Calls => {
@@ -37,7 +37,7 @@ function refuse(): never {
 
 const idle: Partial<Calls> = { explain: () => [], close: async () => {} };
 
-export const noOutbound: OutboundClients = {
+export const noOutboundClients: OutboundClients = {
   calls: new Proxy(idle as Calls, {
     get: (target, name) => (name === 'then' ? undefined : (Reflect.get(target, name) ?? refuse)),
   }),

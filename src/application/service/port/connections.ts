@@ -1,18 +1,18 @@
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
-import type { ClientErrors } from '../http/client-errors.ts';
+import type { ClientErrorResponder } from '../http/client-errors.ts';
 import type { ServiceLimits } from '../limits.ts';
 
 const use = Symbol('use');
 
 /** The usage is stored on the socket, which avoids a map lookup. */
-type UsedSocket = Socket & { [use]?: ConnectionUse };
+type UsedSocket = Socket & { [use]?: ConnectionRequestCounts };
 
 /**
  * The request counters of one connection. Invariant: `responses` <= `last` <= `read` once `last` is set.
  * Later requests are not handled, because the client has been told that no response follows.
  */
-export class ConnectionUse {
+export class ConnectionRequestCounts {
   /** Requests read, each with its number: 1 for the first. */
   read = 0;
   responses = 0;
@@ -35,15 +35,15 @@ export class ConnectionUse {
   }
 }
 
-export interface ConnectionsOptions {
+export interface ConnectionTrackerOptions {
   readonly clock: Clock;
   readonly limits: ServiceLimits;
-  readonly clientErrors: ClientErrors;
+  readonly clientErrors: ClientErrorResponder;
 }
 
 /** Tracks the connections of a port and closes them during a drain, never with a request in flight. */
-export class Connections {
-  readonly #options: ConnectionsOptions;
+export class ConnectionTracker {
+  readonly #options: ConnectionTrackerOptions;
   readonly #sockets = new Set<UsedSocket>();
   /** The total number of accepted connections. */
   accepted = 0;
@@ -51,13 +51,13 @@ export class Connections {
   /** How long a connection has to be quiet to be closed; undefined while the port is open. */
   #quietMs: number | undefined;
 
-  constructor(options: ConnectionsOptions) {
+  constructor(options: ConnectionTrackerOptions) {
     this.#options = options;
   }
 
   add(socket: UsedSocket): void {
     const { clock } = this.#options;
-    const mine = new ConnectionUse(clock.nowMs());
+    const mine = new ConnectionRequestCounts(clock.nowMs());
     socket[use] = mine;
     this.#sockets.add(socket);
     this.accepted += 1;
@@ -95,7 +95,7 @@ export class Connections {
     if (mine !== undefined) mine.read += 1;
   }
 
-  useOf(socket: UsedSocket): ConnectionUse | undefined {
+  useOf(socket: UsedSocket): ConnectionRequestCounts | undefined {
     return socket[use];
   }
 
@@ -139,21 +139,21 @@ export class Connections {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #closeWhenQuiet(socket: UsedSocket, mine: ConnectionUse): void {
+  #closeWhenQuiet(socket: UsedSocket, mine: ConnectionRequestCounts): void {
     if (mine.isHttp2 || mine.last < Number.POSITIVE_INFINITY) return;
     const { clock } = this.#options;
     const delayMs = Math.max(0, mine.quietSinceMs + (this.#quietMs ?? 0) - clock.nowMs());
     this.#after(delayMs, socket, mine);
   }
 
-  #after(delayMs: number, socket: UsedSocket, mine: ConnectionUse): void {
+  #after(delayMs: number, socket: UsedSocket, mine: ConnectionRequestCounts): void {
     mine.timer?.cancel();
     // Input that arrived while this process was busy is read before the idle check.
     const look = (): void => void setImmediate(() => this.#closeIfQuiet(socket, mine));
     mine.timer = this.#options.clock.setTimer(delayMs, look);
   }
 
-  #closeIfQuiet(socket: UsedSocket, mine: ConnectionUse): void {
+  #closeIfQuiet(socket: UsedSocket, mine: ConnectionRequestCounts): void {
     if (socket.destroyed || mine.isHttp2 || mine.responses < mine.read) return;
     if (socket.bytesRead === mine.quietBytes) {
       mine.last = mine.read;

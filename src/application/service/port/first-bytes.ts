@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import { ignore } from '../../../foundation/std/index.ts';
 import { refusal } from '../errors.ts';
-import type { ConnectionsOptions } from './connections.ts';
+import type { ConnectionTrackerOptions } from './connections.ts';
 
-export function startsWith(bytes: Buffer, start: Uint8Array): boolean {
+export function startsWithBytes(bytes: Buffer, start: Uint8Array): boolean {
   return bytes.subarray(0, start.length).equals(start);
 }
 
@@ -11,7 +11,7 @@ export function startsWith(bytes: Buffer, start: Uint8Array): boolean {
 export function readFirstBytes(
   socket: Socket,
   needsMore: (bytes: Buffer) => boolean,
-  { clock, limits, clientErrors }: ConnectionsOptions,
+  { clock, limits, clientErrors }: ConnectionTrackerOptions,
   done: (bytes: Buffer | undefined) => void,
 ): void {
   let received: Buffer | undefined;

@@ -64,7 +64,7 @@ export interface DirectRoute {
 }
 
 /** What direct routes need of the port, which keeps track of their connections. */
-export interface DirectPort {
+export interface DirectRoutesPort {
   isDraining(): boolean;
   isClosing(socket: Socket): boolean;
   requested(socket: Socket): void;

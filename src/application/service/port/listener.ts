@@ -4,11 +4,11 @@ import { createServer as createTcpServer, type Server, type Socket } from 'node:
 import { assert, must } from '../../../foundation/std/index.ts';
 import { refusal } from '../errors.ts';
 import { connectionAwareResponseClass } from '../http/counted-responses.ts';
-import { hasOneHost } from '../http/target.ts';
+import { hasOneHostHeader } from '../http/target.ts';
 import type { RequestTelemetry } from '../telemetry/requests.ts';
-import { Connections, type ConnectionsOptions } from './connections.ts';
-import { readFirstBytes, startsWith } from './first-bytes.ts';
-import type { AcceptWebSocket, DirectPort, HttpFront, MakeFront } from './front.ts';
+import { ConnectionTracker, type ConnectionTrackerOptions } from './connections.ts';
+import { readFirstBytes, startsWithBytes } from './first-bytes.ts';
+import type { AcceptWebSocket, DirectRoutesPort, HttpFront, MakeFront } from './front.ts';
 import type { CustomProtocol } from './own-protocol.ts';
 import type { PortTls } from './port-tls.ts';
 
@@ -19,7 +19,7 @@ const { createServer } = process.getBuiltinModule('node:http');
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 const prefaceLine = preface.subarray(0, 'PRI * HTTP/2.0\r\n'.length);
 
-export interface ListenerOptions extends ConnectionsOptions {
+export interface ListenerOptions extends ConnectionTrackerOptions {
   readonly onRequest: http.RequestListener;
   /** Takes HTTP/2 connections. Without it they are refused. */
   readonly http2: Http2Server | undefined;
@@ -38,7 +38,7 @@ export class PortListener {
   readonly server: http.Server;
   readonly #options: ListenerOptions;
   readonly #acceptHttp1: (socket: Socket) => void;
-  readonly #connections: Connections;
+  readonly #connections: ConnectionTracker;
   #isDraining = false;
   #second: Server | undefined;
   #ownProtocol: CustomProtocol | undefined;
@@ -52,7 +52,7 @@ export class PortListener {
   constructor(options: ListenerOptions) {
     this.#options = options;
     const { limits, clientErrors, tls } = options;
-    const connections = new Connections(options);
+    const connections = new ConnectionTracker(options);
     this.#connections = connections;
     const onRequest = tls?.guard(options.onRequest, clientErrors) ?? options.onRequest;
     this.server = createServer(
@@ -71,7 +71,7 @@ export class PortListener {
         shouldUpgradeCallback: (request) =>
           this.#acceptWebSocket !== undefined &&
           request.headers.upgrade?.toLowerCase() === 'websocket' &&
-          hasOneHost(request) &&
+          hasOneHostHeader(request) &&
           options.isMisdirected?.(request.headers) !== true &&
           tls?.refusalOf(request) === undefined,
         ServerResponse: connectionAwareResponseClass(connections, options, () => this.#isDraining),
@@ -134,9 +134,9 @@ export class PortListener {
    * Offers the HTTP/1.1 connections of cluster members to `accept` before the app. Call it before the port
    * opens.
    */
-  serveDirectly(accept: (socket: Socket, bytes: Buffer, port: DirectPort) => void): void {
+  serveDirectly(accept: (socket: Socket, bytes: Buffer, port: DirectRoutesPort) => void): void {
     const { clientErrors } = this.#options;
-    const port: DirectPort = {
+    const port: DirectRoutesPort = {
       isDraining: () => this.#isDraining,
       isClosing: (socket) => clientErrors.isClosing(socket),
       requested: (socket) => this.#connections.requested(socket),
@@ -256,7 +256,7 @@ export class PortListener {
     }
 
     const own = access === 'member' ? this.#ownProtocol : undefined;
-    if (own !== undefined && startsWith(bytes, own.magic)) {
+    if (own !== undefined && startsWithBytes(bytes, own.magic)) {
       // The new owner closes the socket. A drain neither waits for it nor closes it.
       this.#connections.release(socket);
       socket.unshift(bytes);
@@ -266,7 +266,7 @@ export class PortListener {
       return;
     }
 
-    if (startsWith(bytes, preface)) {
+    if (startsWithBytes(bytes, preface)) {
       if (http2 === undefined) {
         clientErrors.refuse(socket, refusal(505, 'This service speaks HTTP/1.1 only.'));
         return;
@@ -279,7 +279,7 @@ export class PortListener {
       return;
     }
 
-    if (startsWith(bytes, prefaceLine)) {
+    if (startsWithBytes(bytes, prefaceLine)) {
       clientErrors.refuse(socket, refusal(400, 'The HTTP/2 preface is malformed.'));
       return;
     }

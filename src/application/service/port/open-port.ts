@@ -21,7 +21,7 @@ export async function openPort(
  * Throws as `openPort` would if the port is in use. It does not listen on the port even briefly, because a
  * caller could connect and mistake that listener for the service.
  */
-export async function checkPort(host: string, port: number, withinMs: number): Promise<void> {
+export async function checkPortIsFree(host: string, port: number, withinMs: number): Promise<void> {
   const isTaken = await new Promise<boolean>((resolve) => {
     const socket = connect({ host, port, timeout: withinMs });
     const settle = (hasResponse: boolean): void => {
@@ -38,7 +38,7 @@ export async function checkPort(host: string, port: number, withinMs: number): P
 }
 
 /** `http://127.0.0.1:8080` */
-export function addressOf(host: string, port: number): string {
+export function formatHostAndPort(host: string, port: number): string {
   return host.includes(':') ? `http://[${host}]:${port}` : `http://${host}:${port}`;
 }
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Connection } from '../../../foundation/host/index.ts';
-import { isRefused, type RawConnection } from '../testing/raw-connection.ts';
+import { isPortRefused, type RawConnection } from '../testing/raw-connection.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
 const magic = new TextEncoder().encode('HOLDTEST');
@@ -112,7 +112,7 @@ describe('a connection with a custom protocol', () => {
     await said(connection, 'HOLDTEST');
     const http = (await connect()).send('GET', '/slow');
     const drained = service.drain();
-    await expect.poll(() => isRefused(service.port)).toBe(true);
+    await expect.poll(() => isPortRefused(service.port)).toBe(true);
     connection.write(' still');
     await said(connection, ' STILL');
     expect(events).toEqual([]);

@@ -3,7 +3,7 @@ import type { Connection, ConnectionHandlers, Network } from '../../../foundatio
 import { assert, describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { callerOf } from '../../../foundation/tls/index.ts';
-import { type Callers, callerCheck } from '../access/callers.ts';
+import { type AllowedCallers, callerCheck } from '../access/callers.ts';
 
 /** A custom protocol beside HTTP, which gets the connections that begin with `magic`. */
 export interface CustomProtocol {
@@ -22,7 +22,7 @@ export type AcceptSocket = (
 /** Hands the connections of the listed services to `accept`, and closes the others. */
 export function customProtocol(options: {
   readonly magic: Uint8Array;
-  readonly callers: Callers | undefined;
+  readonly callers: AllowedCallers | undefined;
   readonly accept: AcceptSocket;
   readonly network: Network;
   readonly log: Logger;

@@ -13,7 +13,7 @@ import {
 import { hasMetricsToken } from '../access/key.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { refusal } from '../errors.ts';
-import type { ClientErrors } from '../http/client-errors.ts';
+import type { ClientErrorResponder } from '../http/client-errors.ts';
 import { isAlwaysAnswered, metricsPath } from '../lifecycle/health.ts';
 import { isLoopback, type ServiceEnvironment } from '../settings/environment.ts';
 
@@ -106,7 +106,7 @@ export class PortTls {
   }
 
   /** Wraps a handler so that it gets only the requests that their connection allows. */
-  guard(handle: RequestListener, clientErrors: ClientErrors): RequestListener {
+  guard(handle: RequestListener, clientErrors: ClientErrorResponder): RequestListener {
     return (request, response) => {
       if (clientErrors.isClosing(request.socket)) return;
       const why = this.refusalOf(request);

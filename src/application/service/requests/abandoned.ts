@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../../../foundation/host/index.ts';
  * Tracks handlers whose caller disconnected before the response. They keep running, so each counts as in
  * flight until it ends. Otherwise callers that time out and retry would pile up unbounded work.
  */
-export class AbandonedHandlers {
+export class AbandonedHandlerTracker {
   readonly #clock: Clock;
   readonly #keptMs: number;
   readonly #timers = new Set<Timer>();

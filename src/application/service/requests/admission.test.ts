@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Admission } from './admission.ts';
+import { AdmissionController } from './admission.ts';
 
 it('admits requests up to its limit, and another after one leaves', () => {
-  const admission = new Admission(2);
+  const admission = new AdmissionController(2);
   const enter = () => admission.tryEnter();
   expect([enter(), enter(), enter(), enter()]).toEqual([true, true, false, false]);
   admission.leave();
@@ -10,5 +10,5 @@ it('admits requests up to its limit, and another after one leaves', () => {
 });
 
 it('asserts when leave is called without a matching entry', () => {
-  expect(() => new Admission(1).leave()).toThrow(/given back once/);
+  expect(() => new AdmissionController(1).leave()).toThrow(/given back once/);
 });

@@ -4,7 +4,7 @@ import { assert } from '../../../foundation/std/index.ts';
  * Limits the HTTP requests and gRPC calls in flight together. Platform endpoints (health, drills) are exempt,
  * because they matter most when the service is overloaded.
  */
-export class Admission {
+export class AdmissionController {
   readonly #placesMax: number;
   #taken = 0;
 

@@ -47,8 +47,8 @@ export class EndpointRouter {
     const { endpoint, names } = found;
     if (endpoint.isInternal || endpoint.needsHttp) return undefined;
     try {
-      const params = paramsOf(names, segments);
-      const query = queryOf(queryAt < 0 ? '' : target.slice(queryAt + 1));
+      const params = pathParametersOf(names, segments);
+      const query = parseQueryString(queryAt < 0 ? '' : target.slice(queryAt + 1));
       return { endpoint, request: { params, query, headers, body: bodyOf(raw, endpoint), socket } };
     } catch {
       return undefined;
@@ -57,7 +57,10 @@ export class EndpointRouter {
 }
 
 /** `names` are the segments of the route's path. Throws for invalid percent-encoding. */
-export function paramsOf(names: readonly string[], segments: readonly string[]): Record<string, string> {
+export function pathParametersOf(
+  names: readonly string[],
+  segments: readonly string[],
+): Record<string, string> {
   const params: Record<string, string> = Object.create(null);
   for (const [index, name] of names.entries()) {
     if (name.startsWith(':')) params[name.slice(1)] = decodeURIComponent(segments[index] ?? '');
@@ -66,7 +69,7 @@ export function paramsOf(names: readonly string[], segments: readonly string[]):
 }
 
 /** Throws for invalid percent-encoding, which `parseQuery` would tolerate. */
-export function queryOf(search: string): EndpointRequest['query'] {
+export function parseQueryString(search: string): EndpointRequest['query'] {
   if (search.includes('%')) decodeURIComponent(search);
   return parseQuery(search, '&', '=', { maxKeys: 0 }) as EndpointRequest['query'];
 }

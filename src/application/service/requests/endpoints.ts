@@ -2,8 +2,8 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { Callers } from '../access/callers.ts';
-import { keyGuard } from '../access/key.ts';
+import type { AllowedCallers } from '../access/callers.ts';
+import { clusterKeyGuard } from '../access/key.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
 
 /** @internal */
@@ -46,7 +46,7 @@ export interface Endpoint {
   /** Whether it requires the cluster key. */
   readonly isInternal: boolean;
   /** Under service identity, who may use an internal endpoint, and the option that lists them. */
-  readonly callers?: { readonly names: Callers | undefined; readonly option: string } | undefined;
+  readonly callers?: { readonly names: AllowedCallers | undefined; readonly option: string } | undefined;
   /** Whether it uses `http` of the request or `content` of the response, which a link cannot carry. */
   readonly needsHttp?: boolean;
   /** Whether the body is left unread, instead of being parsed as JSON. */
@@ -76,7 +76,7 @@ export function addEndpoints(
     const route = {
       method,
       url: path,
-      onRequest: isInternal ? [keyGuard(env.clusterKey, callers?.names, callers?.option)] : [],
+      onRequest: isInternal ? [clusterKeyGuard(env.clusterKey, callers?.names, callers?.option)] : [],
       async handler(request: FastifyRequest, reply: FastifyReply) {
         const given = needsHttp ? withHttp(request, reply) : (request as EndpointRequest);
         const { status, headers, body, content } = await handle(given);

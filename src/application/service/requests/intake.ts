@@ -7,12 +7,12 @@ import {
   type ResponseState,
 } from '../../../network/calls/serving/index.ts';
 import { PauseGate } from '../faults/faults.ts';
-import { AbandonedHandlers } from './abandoned.ts';
-import { Admission } from './admission.ts';
+import { AbandonedHandlerTracker } from './abandoned.ts';
+import { AdmissionController } from './admission.ts';
 import { type RequestHead, type RequestSlot, ServedRequest } from './served-request.ts';
 import type { PortContext } from './serving.ts';
 
-export const tooBusyError = 'The service is too busy: try again in a moment.';
+export const tooBusyMessage = 'The service is too busy: try again in a moment.';
 
 const nothingWaits = (): void => {};
 
@@ -25,8 +25,8 @@ export class RequestIntake {
   /** The service's own name and, if it runs as a `command`, the name under which it is registered. */
   readonly names: readonly string[];
   /** Shared with gRPC. */
-  readonly admission: Admission;
-  readonly abandoned: AbandonedHandlers;
+  readonly admission: AdmissionController;
+  readonly abandoned: AbandonedHandlerTracker;
   readonly replaced = new ReplacedAttempts();
   readonly #pause: PauseGate;
   #inFlight = 0;
@@ -45,8 +45,8 @@ export class RequestIntake {
     const { host, limits } = parts;
     this.names = names;
     this.serving = { ...parts, intake: this };
-    this.admission = new Admission(limits.requestsInFlightMax);
-    this.abandoned = new AbandonedHandlers(host.clock, limits.abandonedKeptMs);
+    this.admission = new AdmissionController(limits.requestsInFlightMax);
+    this.abandoned = new AbandonedHandlerTracker(host.clock, limits.abandonedKeptMs);
     this.#pause = new PauseGate(host.faults);
   }
 

@@ -1,7 +1,7 @@
 import {
+  adoptClusterKeys,
   adoptKeyFile,
-  adoptKeys,
-  currentKey,
+  currentClusterKey,
   isClusterKey,
 } from '../../../foundation/cluster-key/index.ts';
 import type { Breakage } from '../../../foundation/host/index.ts';
@@ -74,7 +74,8 @@ export function parseEnvironment(variables: Variables, listenOn = loopback): Ser
   if (keys.secondary !== undefined && !variables.CLUSTER_KEY)
     problems.push('CLUSTER_KEY_SECONDARY needs CLUSTER_KEY, the key that is sent.');
   const key =
-    read('CLUSTER_KEY_FILE', (file) => adoptKeyFile(file, keys.key)) ?? adoptKeys(keys.key, keys.secondary);
+    read('CLUSTER_KEY_FILE', (file) => adoptKeyFile(file, keys.key)) ??
+    adoptClusterKeys(keys.key, keys.secondary);
   const environment: ServiceEnvironment = {
     port: read('PORT', parsePort),
     host: read('HOST', parseHost) ?? listenOn,
@@ -85,7 +86,7 @@ export function parseEnvironment(variables: Variables, listenOn = loopback): Ser
     weight: read('HOLDFAST_WEIGHT', parseWeight) ?? 1,
     zone: read('HOLDFAST_ZONE', parseZone),
     get clusterKey() {
-      return key && currentKey(key);
+      return key && currentClusterKey(key);
     },
     metricsToken: read('HOLDFAST_METRICS_TOKEN', parseKey),
     faults: read('HOLDFAST_FAULTS', oneOf(['on', 'off'])) === 'on',
@@ -180,6 +181,6 @@ export function isLoopback(host: string): boolean {
 }
 
 /** Whether the host is a wildcard address, which stands for every address of this machine. */
-export function isWildcard(host: string): boolean {
+export function isWildcardHost(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { ask } from '../testing/ask.ts';
+import { sendTestRequest } from '../testing/ask.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 import type { Settings } from './settings.ts';
 import { valueUnlessSecret } from './settings.ts';
@@ -14,8 +14,8 @@ it('reports effective and default settings, and hides secrets', async () => {
   };
   running = await startUnderTest({ limits: { bodyBytesMax: 7 } }, { env });
   const url = running.url('/_holdfast/settings');
-  expect((await ask('GET', url, undefined, {})).status).toBe(401);
-  const { body, text } = await ask('GET', url, undefined, { 'x-holdfast-key': 'k3y-of-all' });
+  expect((await sendTestRequest('GET', url, undefined, {})).status).toBe(401);
+  const { body, text } = await sendTestRequest('GET', url, undefined, { 'x-holdfast-key': 'k3y-of-all' });
   expect(text).not.toMatch(/k3y|hunter2/);
   const { environment, own, limits } = body as unknown as Settings;
   expect(environment).toContainEqual({ name: 'LOG_LEVEL', value: 'warn', byDefault: 'info' });

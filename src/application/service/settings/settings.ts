@@ -19,7 +19,7 @@ export interface Settings {
   readonly limits: readonly Setting[];
 }
 
-export function settingsOf(env: ServiceEnvironment, limits: ServiceLimits): Settings {
+export function effectiveSettingsOf(env: ServiceEnvironment, limits: ServiceLimits): Settings {
   const defaults = partsOf(parseEnvironment({}));
   const names = Object.keys(limits) as (keyof ServiceLimits)[];
   return {

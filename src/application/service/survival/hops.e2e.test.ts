@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Chain } from './testing/chain.ts';
-import { printResults, until } from './testing/figures.ts';
+import { ServiceChain } from './testing/chain.ts';
+import { printResults, waitUntil } from './testing/figures.ts';
 
 /** A generous timeout, so that the counts do not depend on how busy the machine is. */
 const timeoutMs = 8_000;
@@ -9,10 +9,10 @@ const requests = 10;
 const toleranceMs = 500;
 const hops = ['a', 'b', 'c'] as const;
 
-let chain: Chain;
+let chain: ServiceChain;
 
 beforeAll(async () => {
-  chain = await Chain.start();
+  chain = await ServiceChain.start();
 }, 90_000);
 
 afterAll(() => chain?.close());
@@ -57,7 +57,7 @@ describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
   it.each(['GET', 'POST'] as const)('stops a %s at every hop by its deadline', async (method) => {
     const asked = await chain.ask({ method, via, how: 'dawdle', timeoutMs: 300 });
     const { id, startedAtMs, endedAtMs } = asked;
-    await until(() => isOver(id), 'every hop has stopped working');
+    await waitUntil(() => isOver(id), 'every hop has stopped working');
 
     // Either the client timed out, or A did just before, because timeouts travel as whole milliseconds.
     expect(['deadline_exceeded', 504]).toContain(asked.code ?? asked.status);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { blackHole } from './testing/black-hole.ts';
+import { blackHoleScenario } from './testing/black-hole.ts';
 import { ejectionAndRecoveryScenario, fastFailureScenario } from './testing/failing-fast.ts';
 import { flappingScenario } from './testing/flapping.ts';
-import { outage } from './testing/outage.ts';
+import { outageScenario } from './testing/outage.ts';
 
 const timeoutMs = 90_000;
 
@@ -28,7 +28,7 @@ describe('one instance of three', () => {
   it.each(['cold', 'warm'] as const)(
     'a hanging instance (%s) fails no GET and only a few POSTs',
     async (begins) => {
-      const figures = await blackHole({ begins, lastsMs: 4_500, perS: 75 });
+      const figures = await blackHoleScenario({ begins, lastsMs: 4_500, perS: 75 });
       expect(figures.getFailures).toEqual([]);
       expect(figures.getsSettled).toBeGreaterThan(50);
       // A caller that stalls retries the instance occasionally, but with fewer than one call in twenty.
@@ -73,7 +73,7 @@ describe('an outage of all instances', () => {
   it(
     'an outage of all instances fails calls fast, and ends soon after one is back',
     async () => {
-      const figures = await outage({ downMs: 2_000, perS: 100 });
+      const figures = await outageScenario({ downMs: 2_000, perS: 100 });
       expect(figures.down.length).toBeGreaterThan(100);
       expect(figures.downFailures).toHaveLength(figures.down.length);
       expect(figures.downP99Ms).toBeLessThan(500);

@@ -1,9 +1,9 @@
 import { describe, expect, inject, it } from 'vitest';
 import { limits } from '../../../network/calls/index.ts';
-import { blackHole } from './testing/black-hole.ts';
+import { blackHoleScenario } from './testing/black-hole.ts';
 import { ejectionAndRecoveryScenario, fastFailureScenario } from './testing/failing-fast.ts';
 import { flappingScenario } from './testing/flapping.ts';
-import { outage } from './testing/outage.ts';
+import { outageScenario } from './testing/outage.ts';
 import { failureStormScenario } from './testing/storm.ts';
 
 const kills = inject('isFull') ? 80 : 20;
@@ -26,7 +26,7 @@ describe('one instance of three', () => {
   it.each(['cold', 'warm'] as const)(
     'an instance that hangs for 30 s fails no GET and only a few POSTs (%s)',
     async (begins) => {
-      const figures = await blackHole({ begins, lastsMs: 30_000, perS: 200 });
+      const figures = await blackHoleScenario({ begins, lastsMs: 30_000, perS: 200 });
       expect(figures.getFailures).toEqual([]);
       expect(figures.settledP99Ms).toBeLessThan(250);
       // Normally one POST fails, but a stall of the caller makes all instances look slow. Then it takes five
@@ -62,7 +62,7 @@ describe('an outage of all instances', () => {
   it(
     'a 30 s outage of all instances fails calls fast, and ends soon after one is back',
     async () => {
-      const figures = await outage({ downMs: 30_000, perS: 200 });
+      const figures = await outageScenario({ downMs: 30_000, perS: 200 });
       expect(figures.downFailures).toHaveLength(figures.down.length);
       expect(figures.downP99Ms).toBeLessThan(100);
       expect(figures.firstSuccessMs).toBeLessThanOrEqual(limits.unreachableMaxMs);

@@ -1,7 +1,7 @@
 import type { Attributes, Meter } from '../../../foundation/telemetry/index.ts';
 import type { CallContext, StartTrace } from '../../../network/calls/index.ts';
 import { grpcErrorType, grpcStatusName, httpErrorType } from './status.ts';
-import type { Tracing } from './tracing.ts';
+import type { RequestTracer } from './tracing.ts';
 
 /** @internal A request that has ended, over HTTP. */
 export interface EndedRequest {
@@ -41,13 +41,13 @@ export interface EndedMessage {
 /** @internal Records the rate, errors and duration of all incoming requests, and traces some of them. */
 export class RequestTelemetry {
   readonly #nowMs: () => number;
-  readonly #tracing: Tracing | undefined;
+  readonly #tracing: RequestTracer | undefined;
   readonly #http;
   readonly #grpc;
   readonly #messages;
   readonly #shed;
 
-  constructor(meter: Meter, nowMs: () => number, tracing: Tracing | undefined) {
+  constructor(meter: Meter, nowMs: () => number, tracing: RequestTracer | undefined) {
     this.#nowMs = nowMs;
     this.#tracing = tracing;
     this.#http = meter.histogram(

@@ -11,14 +11,14 @@ import {
 } from '../../../foundation/telemetry/index.ts';
 import type { Calls, CallsEvent, CallsOptions } from '../../../network/calls/index.ts';
 import type { QueryEnded } from '../../../storage/database/index.ts';
-import { scraperGuard } from '../access/key.ts';
+import { metricsScraperGuard } from '../access/key.ts';
 import type { Colocation } from '../lifecycle/colocation.ts';
 import { isAlwaysAnswered, metricsPath } from '../lifecycle/health.ts';
-import { logCalls } from '../outbound/calls.ts';
+import { logUpstreamChanges } from '../outbound/calls.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
 import { callMetrics, watchUpstreams } from './calls.ts';
 import { RequestTelemetry } from './requests.ts';
-import { Tracing } from './tracing.ts';
+import { RequestTracer } from './tracing.ts';
 
 export interface ServiceTelemetryOptions {
   readonly service: string;
@@ -46,7 +46,7 @@ export class ServiceTelemetry {
   readonly requests: RequestTelemetry | undefined;
   readonly #options: ServiceTelemetryOptions;
   readonly #resource: Record<string, string | number | boolean>;
-  readonly #tracing: Tracing | undefined;
+  readonly #tracing: RequestTracer | undefined;
   readonly #exporter: Exporter | undefined;
   #runtime: { stop(): void } | undefined;
 
@@ -72,7 +72,7 @@ export class ServiceTelemetry {
         warn: (error) => log.warn({ error }),
       });
       const { addSpan, addLog } = this.#exporter;
-      if (addSpan !== undefined) this.#tracing = new Tracing(host.clock, sampling, addSpan);
+      if (addSpan !== undefined) this.#tracing = new RequestTracer(host.clock, sampling, addSpan);
       if (addLog !== undefined) log.copyTo(addLog);
     }
     this.requests = new RequestTelemetry(meter, () => host.clock.nowMs(), this.#tracing);
@@ -81,7 +81,7 @@ export class ServiceTelemetry {
   /** The observer for this service's calls. Attempts are logged only at the debug level. */
   get callsObserver(): Pick<CallsOptions, 'observe' | 'detail' | 'startTrace'> {
     const { log } = this.#options;
-    const logs = (event: CallsEvent): void => logCalls(event, log);
+    const logs = (event: CallsEvent): void => logUpstreamChanges(event, log);
     if (this.requests === undefined) {
       return { observe: logs, detail: log.enables('debug') ? 'all' : 'instances' };
     }
@@ -104,7 +104,7 @@ export class ServiceTelemetry {
   /** GET `/metrics`, in the format of Prometheus. */
   addRoute(app: FastifyInstance): void {
     if (this.requests === undefined) return;
-    app.get(metricsPath, { onRequest: scraperGuard(this.#options.env) }, async (_, reply) => {
+    app.get(metricsPath, { onRequest: metricsScraperGuard(this.#options.env) }, async (_, reply) => {
       const own = await this.meter.collectAll();
       const metrics = (await this.#options.colocation?.front?.withOthers(own)) ?? own;
       return reply.type(prometheusType).send(prometheusText(metrics, this.#resource));

@@ -13,7 +13,7 @@ import type { CallContext, CallEnded, StartTrace } from '../../../network/calls/
 import { currentContext, NewTrace } from '../../../network/calls/serving/index.ts';
 import type { QueryEnded } from '../../../storage/database/index.ts';
 import { attemptSpan, callSpan } from './call-spans.ts';
-import { WallTime } from './wall-time.ts';
+import { WallTimeConverter } from './wall-time.ts';
 
 /** A finished request or message. */
 export interface FinishedRequestOrMessage {
@@ -32,18 +32,18 @@ export interface FinishedRequestOrMessage {
  * until it ends. Traces are sampled at their start and all processes follow that decision, but a failed, slow
  * or retried request is kept here regardless.
  */
-export class Tracing {
+export class RequestTracer {
   readonly #clock: Clock;
   readonly #addSpan: (make: () => Span) => void;
   readonly #sampler: Sampler;
   readonly #tailSampleRate = new PerSecond(limits.remarkablePerSMax);
-  readonly #wall: WallTime;
+  readonly #wall: WallTimeConverter;
 
   constructor(clock: Clock, sampling: SamplerSettings, addSpan: (make: () => Span) => void) {
     this.#clock = clock;
     this.#addSpan = addSpan;
     this.#sampler = new Sampler(sampling);
-    this.#wall = new WallTime(clock);
+    this.#wall = new WallTimeConverter(clock);
   }
 
   readonly startTrace: StartTrace = (sent, random) => {

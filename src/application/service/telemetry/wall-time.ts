@@ -1,7 +1,7 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 
 /** Converts monotonic time to wall-clock time, with sub-millisecond precision. */
-export class WallTime {
+export class WallTimeConverter {
   readonly #clock: Clock;
   #offsetMs = Number.NEGATIVE_INFINITY;
 

@@ -13,7 +13,7 @@ export interface ServiceResponse {
  * Sends a request. `body` is sent as JSON unless it is text or bytes, and unlike with `fetch` a GET may have
  * one. `dispatcher` is for servers that are not reached over the network.
  */
-export async function ask(
+export async function sendTestRequest(
   method: string,
   url: string,
   body: unknown,

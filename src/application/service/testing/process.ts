@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { Agent } from 'undici';
-import { ask, type ServiceResponse } from './ask.ts';
+import { type ServiceResponse, sendTestRequest } from './ask.ts';
 import { limits } from './limits.ts';
 import type { Machine } from './netns.ts';
 
@@ -148,7 +148,7 @@ export class ServiceProcess {
     body?: unknown,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<ServiceResponse> {
-    return ask(method, `${this.url}${target}`, body, headers, this.#dispatcher);
+    return sendTestRequest(method, `${this.url}${target}`, body, headers, this.#dispatcher);
   }
 
   async inject(fault: unknown): Promise<void> {

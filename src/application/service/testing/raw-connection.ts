@@ -116,7 +116,7 @@ export class RawConnection {
 }
 
 /** Whether the port refuses connections. */
-export function isRefused(port: number): Promise<boolean> {
+export function isPortRefused(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ port, host: '127.0.0.1' });
     socket.once('connect', () => {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { newSqlite } from '../../../storage/database/testing/index.ts';
 import { defineSaga } from '../index.ts';
-import { openStage } from '../testing/stage.ts';
+import { openTransactionFixture } from '../testing/stage.ts';
 import { childrenAcceptance } from './testing/acceptance.ts';
 
 childrenAcceptance(newSqlite);
@@ -30,7 +30,7 @@ it('does not give up a child that only waited for the write lock behind its sibl
     compensate() {},
   });
   const parent = defineSaga('parent').each('all', { saga: slow, items: () => [0, 1, 2] });
-  const start = await openStage(newSqlite, ['shop']);
+  const start = await openTransactionFixture(newSqlite, ['shop']);
   const shop = await start('shop', { transactions: { parent } });
 
   expect((await shop.parent.run(null)).all).toHaveLength(3);

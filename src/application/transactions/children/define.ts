@@ -1,5 +1,5 @@
 /** The steps that run other sagas: `each`, `repeat` and `child`. */
-import { checkWholeNumber, refuseDefinition, unknownOptions } from '../../background/index.ts';
+import { checkWholeNumber, throwInvalidDefinition, unknownOptions } from '../../background/index.ts';
 import type { Failure } from '../core/record.ts';
 import type { StepOptions, TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
@@ -11,7 +11,7 @@ interface ChildrenOptions<Context, Input, Results>
   readonly saga: TransactionDefinition<Input, Results>;
 }
 
-export interface EachOptions<Context, Input, Results, Collects>
+export interface EachChildOptions<Context, Input, Results, Collects>
   extends ChildrenOptions<Context, Input, Results> {
   /** The input of each child. It is evaluated until the children are stored, and not again. */
   items(context: Context): Awaitable<readonly NoInfer<Input>[]>;
@@ -28,7 +28,8 @@ interface Round<Last> {
   readonly round: number;
 }
 
-export interface RepeatOptions<Context, Input, Results> extends ChildrenOptions<Context, Input, Results> {
+export interface RepeatChildOptions<Context, Input, Results>
+  extends ChildrenOptions<Context, Input, Results> {
   /** The input of the next child; by default that of the parent. */
   input?(context: Context & Round<NoInfer<Results> | undefined>): Awaitable<NoInfer<Input>>;
   /** Ends the loop. It is evaluated after each child. */
@@ -64,15 +65,15 @@ const ownOptions = {
 export type ChildrenMethod = keyof typeof ownOptions;
 
 /** Throws `invalid_argument` for a mistake. */
-export function checkChildren(subject: string, method: ChildrenMethod, plan: ChildrenPlan): void {
+export function checkChildrenPlan(subject: string, method: ChildrenMethod, plan: ChildrenPlan): void {
   const [unknown] = unknownOptions(subject, plan ?? {}, [
     'saga',
     ...ownOptions[method],
     'when',
     'formerName',
   ]);
-  if (unknown !== undefined) refuseDefinition(unknown);
-  if (plan?.saga?.kind !== 'saga') refuseDefinition(`${subject} needs a saga from defineSaga.`);
+  if (unknown !== undefined) throwInvalidDefinition(unknown);
+  if (plan?.saga?.kind !== 'saga') throwInvalidDefinition(`${subject} needs a saga from defineSaga.`);
 
   const required = {
     items: method === 'each',
@@ -81,12 +82,12 @@ export function checkChildren(subject: string, method: ChildrenMethod, plan: Chi
   };
   for (const option of ['items', 'until', 'input'] as const) {
     const isMissing = required[option] && typeof plan[option] !== 'function';
-    if (isMissing) refuseDefinition(`${subject} needs a function for ${option}.`);
+    if (isMissing) throwInvalidDefinition(`${subject} needs a function for ${option}.`);
   }
 
   checkWholeNumber(`${subject}: concurrency`, plan.concurrency ?? 1, limits.childConcurrencyMax);
   if (depthOf(plan.saga) >= limits.nestingMax) {
-    refuseDefinition(
+    throwInvalidDefinition(
       `${subject} nests sagas more than ${limits.nestingMax} deep: merge some of the levels.`,
     );
   }

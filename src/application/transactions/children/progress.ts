@@ -1,10 +1,14 @@
 import { bookkeeping, type Queryable } from '../../../storage/database/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
-import { type ChildrenProgress, detailsOf, type TransactionDetails } from '../coordinator/status.ts';
+import {
+  type ChildrenProgress,
+  type TransactionDetails,
+  transactionDetailsOf,
+} from '../coordinator/status.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import { readChildren, readFamily } from './rows.ts';
+import { readChildren, readChildSagaFamily } from './rows.ts';
 
 /** The details of a saga with those of some of its descendants. Each level shows fewer children. */
 export async function detailsWithChildren(
@@ -13,7 +17,7 @@ export async function detailsWithChildren(
   record: TransactionRecord,
   shownMax: number = limits.shownChildrenMax,
 ): Promise<TransactionDetails> {
-  const details = detailsOf(record);
+  const details = transactionDetailsOf(record);
   const steps: TransactionDetails['steps'][number][] = [];
 
   for (const [index, step] of details.steps.entries()) {
@@ -23,7 +27,7 @@ export async function detailsWithChildren(
       continue;
     }
 
-    const family = await readFamily(log, bookkeeping(database), familyId);
+    const family = await readChildSagaFamily(log, bookkeeping(database), familyId);
     const shown: TransactionDetails[] = [];
     for (const child of await readChildren(log, familyId, shownPositions(family, shownMax))) {
       shown.push(await detailsWithChildren(log, database, child, Math.floor(shownMax / 3)));

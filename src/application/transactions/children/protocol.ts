@@ -24,11 +24,11 @@ import {
   takeChildrenToStart,
 } from '../core/family.ts';
 import {
-  cancellation,
-  finish,
+  cancellationFailure,
+  finishTransaction,
   releaseLeaseUntil,
-  stateOf,
   type TransactionRecord,
+  transactionStateOf,
   wake,
 } from '../core/record.ts';
 import { isCancelling } from '../core/saga.ts';
@@ -115,7 +115,7 @@ async function stopIfAborted(tree: SagaTree, family: ChildSagaFamily): Promise<b
   if (!isAborted) return false;
 
   family.isStopped = true;
-  abortParent(parent, cancellation, tree.nowMs);
+  abortParent(parent, cancellationFailure, tree.nowMs);
   return true;
 }
 
@@ -168,14 +168,14 @@ async function takeReport(
 ): Promise<void> {
   const link = parentLinkOf(child);
   child.decision ??= 'commit';
-  finish(child, tree.nowMs);
+  finishTransaction(child, tree.nowMs);
 
   // A new release may make a step final after it has run. Unless the family permitted it as irreversible, it
   // still counts as compensable.
   const wasGranted = family.pivotHolders.includes(link.position);
   await setPin(tree, child, wasGranted && hasIrreversibleEffect(child) ? 'permanent' : 'released');
 
-  if (stateOf(child) === 'abandoned') family.hasAbandoned = true;
+  if (transactionStateOf(child) === 'abandoned') family.hasAbandoned = true;
   recordChildEnd(family, link.position, child.decision === 'commit');
 }
 

@@ -19,7 +19,7 @@ export const rootIdOf = ({ id, parent }: TransactionRecord): string => parent?.r
 export const missingRowError = (what: string): HoldfastError =>
   new HoldfastError('unavailable', `The database has lost ${what}.`);
 
-export async function readFamily(
+export async function readChildSagaFamily(
   log: TransactionLog,
   executor: LogTableAccess,
   id: string,

@@ -2,8 +2,8 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { newId, type TransactionLog } from '../coordinator/log.ts';
-import { newRecord } from '../coordinator/plan.ts';
-import { resultsOf } from '../coordinator/results.ts';
+import { newTransactionRecord } from '../coordinator/plan.ts';
+import { stepResultsOf } from '../coordinator/results.ts';
 import { hasIrreversibleEffect } from '../core/child.ts';
 import { type ChildSagaFamily, hasCompensatedAllChildren, hasRunAllChildren } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
@@ -14,8 +14,8 @@ import { toStorableValue } from '../values.ts';
 import type { ChildrenPlan } from './define.ts';
 import { parkUntilChildrenEnd } from './protocol.ts';
 import { resultOfChild, resultsOfAllChildren } from './results.ts';
-import { childIdOf, readChildren, readFamily, rootIdOf, splitIntoBatches } from './rows.ts';
-import type { TreeChange } from './tree-writer.ts';
+import { childIdOf, readChildren, readChildSagaFamily, rootIdOf, splitIntoBatches } from './rows.ts';
+import type { SagaTreeChange } from './tree-writer.ts';
 
 interface ChildrenStepParts {
   readonly context: ServiceContext;
@@ -37,12 +37,12 @@ export class ChildrenStep {
   }
 
   /** Returns the step's outcome, or the change with which the parent begins to wait. */
-  async attempt(): Promise<StepOutcome | TreeChange> {
+  async attempt(): Promise<StepOutcome | SagaTreeChange> {
     const { context, log, parent, plan } = this.#parts;
     const familyId = currentStep(parent)?.familyId;
     if (familyId === undefined) return this.#addChildren(this.#newFamily());
 
-    const family = await readFamily(log, bookkeeping(context.database), familyId);
+    const family = await readChildSagaFamily(log, bookkeeping(context.database), familyId);
     const isCompensating = parent.decision === 'abort';
     const isOver = isCompensating
       ? hasCompensatedAllChildren(family)
@@ -79,7 +79,10 @@ export class ChildrenStep {
    * Children are stored in advance in small statements, without a due time. They can start only once their
    * family's row has committed, so an interrupted attempt starts none.
    */
-  async #addChildren(family: ChildSagaFamily, last?: TransactionRecord): Promise<StepOutcome | TreeChange> {
+  async #addChildren(
+    family: ChildSagaFamily,
+    last?: TransactionRecord,
+  ): Promise<StepOutcome | SagaTreeChange> {
     const { context, log, parent, evaluate } = this.#parts;
     const children = await evaluate(() => this.#nextChildren(family, last));
     if (!Array.isArray(children)) return children;
@@ -127,7 +130,7 @@ export class ChildrenStep {
     if (plan.items !== undefined) return plan.items(given);
     if (last !== undefined && plan.until === undefined) return [];
 
-    const context = { ...given, round, last: last && (await resultsOf(plan.saga, last)) };
+    const context = { ...given, round, last: last && (await stepResultsOf(plan.saga, last)) };
     if (last !== undefined && (await plan.until?.(context))) return [];
     return [plan.input === undefined ? given.input : await plan.input(context)];
   }
@@ -145,7 +148,7 @@ export class ChildrenStep {
     const { startedBy, traceparent } = parent;
     const fields = { id: childIdOf(familyId, position), input, startedBy, traceparent };
     return {
-      ...newRecord(plan.saga, fields, Math.floor(context.host.clock.wallMs())),
+      ...newTransactionRecord(plan.saga, fields, Math.floor(context.host.clock.wallMs())),
       dueMs: null,
       parent: { id: parent.id, rootId: rootIdOf(parent), familyId, position },
     };

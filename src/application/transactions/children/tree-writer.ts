@@ -1,5 +1,5 @@
 import { bookkeeping } from '../../../storage/database/index.ts';
-import { Batcher } from '../../background/index.ts';
+import { RowBatcher } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
 import type { TransactionRecord } from '../core/record.ts';
@@ -8,12 +8,12 @@ import { rootIdOf } from './rows.ts';
 import { type ChangedRecord, SagaTree } from './tree.ts';
 
 /** Changes a saga together with its relatives. It runs again if the database transaction does. */
-export type TreeChange = (tree: SagaTree, draft: TransactionRecord) => Promise<void>;
+export type SagaTreeChange = (tree: SagaTree, draft: TransactionRecord) => Promise<void>;
 
 interface TreeRequest {
   readonly id: string;
   readonly known: TransactionRecord;
-  readonly change: TreeChange;
+  readonly change: SagaTreeChange;
 }
 
 interface TreeWriterParts {
@@ -26,10 +26,10 @@ interface TreeWriterParts {
 }
 
 /** Applies the changes to each tree of sagas in batches, and continues the sagas that become due. */
-export class TreeWriter {
+export class SagaTreeWriter {
   readonly #parts: TreeWriterParts;
   /** By the id of the root, while the tree has changes that are not stored yet. */
-  readonly #queues = new Map<string, { readonly batcher: Batcher<TreeRequest>; length: number }>();
+  readonly #queues = new Map<string, { readonly batcher: RowBatcher<TreeRequest>; length: number }>();
 
   constructor(parts: TreeWriterParts) {
     this.#parts = parts;
@@ -39,10 +39,10 @@ export class TreeWriter {
    * Applies `change` under the saga's current lease. The change is discarded if the lease has been lost by
    * the time it runs.
    */
-  async change(known: TransactionRecord, change: TreeChange): Promise<void> {
+  async change(known: TransactionRecord, change: SagaTreeChange): Promise<void> {
     const rootId = rootIdOf(known);
     const queue = this.#queues.get(rootId) ?? {
-      batcher: new Batcher<TreeRequest>(this.#parts.context.host.clock, (batch) =>
+      batcher: new RowBatcher<TreeRequest>(this.#parts.context.host.clock, (batch) =>
         this.#write(rootId, batch),
       ),
       length: 0,

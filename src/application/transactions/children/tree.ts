@@ -1,9 +1,9 @@
 import type { TransactionLog } from '../coordinator/log.ts';
-import { idInListSql, type LogTableAccess, type RecordTable } from '../coordinator/table.ts';
+import { idInListSql, type LogTableAccess, type TransactionRecordTable } from '../coordinator/table.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
 import { nextVersionDraft, type TransactionRecord, type TransactionState } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import { childIdOf, missingRowError, readFamily, splitIntoBatches } from './rows.ts';
+import { childIdOf, missingRowError, readChildSagaFamily, splitIntoBatches } from './rows.ts';
 
 export interface ChangedRecord {
   readonly before: TransactionRecord;
@@ -51,7 +51,7 @@ export class SagaTree {
   }
 
   async family(id: string): Promise<ChildSagaFamily> {
-    const family = this.families.get(id) ?? (await readFamily(this.#log, this.#tx, id));
+    const family = this.families.get(id) ?? (await readChildSagaFamily(this.#log, this.#tx, id));
     this.families.set(id, family);
     return family;
   }
@@ -100,7 +100,7 @@ export class SagaTree {
   async write(): Promise<void> {
     const log = this.#log;
     const drafts = Array.from(this.records.values(), ({ draft }) => draft);
-    for (const [table, own] of Map.groupBy(drafts, (draft): RecordTable => log.tableOf(draft))) {
+    for (const [table, own] of Map.groupBy(drafts, (draft): TransactionRecordTable => log.tableOf(draft))) {
       for (const portion of splitIntoBatches(own, limits.batchLengthMax))
         await table.update(this.#tx, portion);
     }

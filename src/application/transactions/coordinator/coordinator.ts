@@ -5,19 +5,25 @@ import { currentTraceparent } from '../../../network/calls/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { detailsWithChildren } from '../children/progress.ts';
-import { cancel, type Resolution, type TransactionRecord, wake } from '../core/record.ts';
-import { resolve } from '../core/resolution.ts';
-import { mayStillCommit, signal } from '../core/saga.ts';
+import { cancel, type OperatorResolution, type TransactionRecord, wake } from '../core/record.ts';
+import { applyResolution } from '../core/resolution.ts';
+import { mayStillCommit, storeSagaSignal } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { refuseUnstorableText } from '../unstorable-text.ts';
 import { toStorableValue } from '../values.ts';
-import { hashKey, newId, notFound, type RecordChange, type TransactionLog } from './log.ts';
+import {
+  hashTransactionKey,
+  newId,
+  type RecordChange,
+  type TransactionLog,
+  transactionNotFoundError,
+} from './log.ts';
 import { OutcomeWaiters, type WaitOptions } from './outcomes.ts';
-import { claim, markFinalSteps, newRecord, storedNameOf } from './plan.ts';
-import { resultsOf } from './results.ts';
-import { Scheduler } from './scheduler.ts';
+import { claimTransaction, markFinalSteps, newTransactionRecord, storedStepNameOf } from './plan.ts';
+import { stepResultsOf } from './results.ts';
+import { TransactionScheduler } from './scheduler.ts';
 import type { TransactionDetails } from './status.ts';
 
 export interface CoordinatorOptions {
@@ -27,12 +33,12 @@ export interface CoordinatorOptions {
   readonly onStuckCount?: ((count: number) => void) | undefined;
 }
 
-export interface WithinOptions {
+export interface WithinTransactionOptions {
   /** An open transaction on the service's database. The call then takes effect only if that commits. */
   readonly tx?: Transaction<AnyTables> | undefined;
 }
 
-export interface StartOptions extends WithinOptions {
+export interface StartOptions extends WithinTransactionOptions {
   /** A repeated call with this key refers to the first transaction. Another input is `already_exists`. */
   readonly key?: string | undefined;
   /** The user on whose behalf the transaction runs. */
@@ -52,21 +58,21 @@ export interface TransactionClient<Input, Results, Signals = unknown> {
     id: string,
     name: Name,
     payload: Results[Name] | (Name extends keyof Signals ? Signals[Name] : never),
-    options?: WithinOptions,
+    options?: WithinTransactionOptions,
   ): Promise<boolean>;
   /**
    * Cancels the transaction, which is then compensated. Returns false if its pivot or a final step has begun.
    */
-  cancel(id: string, options?: WithinOptions): Promise<boolean>;
+  cancel(id: string, options?: WithinTransactionOptions): Promise<boolean>;
   status(id: string): Promise<TransactionDetails>;
 }
 
 /** One instance's access to the transactions of its service. */
-export class Coordinator {
+export class TransactionCoordinator {
   readonly log: TransactionLog;
   readonly #context: ServiceContext;
   readonly #definitions: ReadonlyMap<string, TransactionDefinition>;
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: TransactionScheduler;
   readonly #outcomes: OutcomeWaiters;
 
   constructor(
@@ -85,7 +91,7 @@ export class Coordinator {
     });
     const stored = (record: TransactionRecord): void => this.#outcomes.stored(record);
     const isAwaited = (id: string): boolean => this.#outcomes.isAwaited(id);
-    this.#scheduler = new Scheduler({
+    this.#scheduler = new TransactionScheduler({
       context,
       log,
       definitions,
@@ -99,12 +105,12 @@ export class Coordinator {
   clientOf(definition: TransactionDefinition): TransactionClient<unknown, Record<string, unknown>> {
     const get = async (id: string, tx?: Transaction<AnyTables>): Promise<TransactionRecord> => {
       const record = await this.log.get(id, tx);
-      if (record.name !== definition.name) throw notFound(id);
+      if (record.name !== definition.name) throw transactionNotFoundError(id);
       return record;
     };
     const wait = async (record: TransactionRecord, options: WaitOptions<Record<string, unknown>>) => {
-      const until = options.until && storedNameOf(definition, options.until);
-      return resultsOf(definition, await this.#outcomes.wait(record, { ...options, until }));
+      const until = options.until && storedStepNameOf(definition, options.until);
+      return stepResultsOf(definition, await this.#outcomes.wait(record, { ...options, until }));
     };
 
     return {
@@ -116,13 +122,13 @@ export class Coordinator {
         return wait(await this.#start(definition, input, options), options);
       },
       signal: async (id, name, given, { tx } = {}) => {
-        const storedName = storedNameOf(definition, name);
+        const storedName = storedStepNameOf(definition, name);
         const schema = definition.steps.find((step) => step.name === storedName)?.payload;
         const payload = (await toStorableValue(schema, given, `The signal ${name}`)) ?? null;
         refuseUnstorableText(payload, `The signal ${name}`, this.#context.database);
         return this.#request(await get(id, tx), tx, (draft, nowMs) => {
           const step = draft.steps.find((each) => each.name === storedName && each.kind === 'signal');
-          if (step !== undefined) return signal(draft, step, payload, nowMs);
+          if (step !== undefined) return storeSagaSignal(draft, step, payload, nowMs);
           throw new HoldfastError('invalid_argument', `The transaction ${id} waits for no signal ${name}.`);
         });
       },
@@ -148,9 +154,9 @@ export class Coordinator {
   }
 
   /** Applies an operator's decision about a failing step. Rejects with `aborted` if it does not apply. */
-  async resolve(id: string, decided: Omit<Resolution, 'atMs'>): Promise<void> {
+  async resolve(id: string, decided: Omit<OperatorResolution, 'atMs'>): Promise<void> {
     await this.#request(await this.log.get(id), undefined, (draft, atMs) => {
-      const problem = resolve(draft, { ...decided, atMs });
+      const problem = applyResolution(draft, { ...decided, atMs });
       if (problem === undefined) return true;
       throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
     });
@@ -178,12 +184,12 @@ export class Coordinator {
 
     const nowMs = Math.floor(host.clock.wallMs());
     const fields = { id: newId(host), input, startedBy, traceparent: currentTraceparent() };
-    const record = newRecord(definition, fields, nowMs);
+    const record = newTransactionRecord(definition, fields, nowMs);
 
     const plan = { context: this.#context, definition };
-    if (tx === undefined && this.#scheduler.capacity > 0) claim(record, nowMs, plan);
+    if (tx === undefined && this.#scheduler.capacity > 0) claimTransaction(record, nowMs, plan);
 
-    const storedKey = key === undefined ? null : hashKey(name, key);
+    const storedKey = key === undefined ? null : hashTransactionKey(name, key);
     const stored = await this.log.create(record, storedKey, tx);
     const isRepeated = stored !== record;
 

@@ -13,7 +13,7 @@ import { nextVersionDraft, type TransactionRecord, type TransactionState } from 
 import { limits } from '../limits.ts';
 import { childMigrations, coordinatorMigrations, tablePrefix } from '../schema.ts';
 import { isTransactionId } from '../wire.ts';
-import { idInListSql, type LogTableAccess, RecordTable } from './table.ts';
+import { idInListSql, type LogTableAccess, TransactionRecordTable } from './table.ts';
 
 /** Changes a draft, or throws to leave the record as it is. It may be applied again to a newer version. */
 export type RecordChange = (draft: TransactionRecord, nowMs: number) => void;
@@ -21,7 +21,7 @@ export type RecordChange = (draft: TransactionRecord, nowMs: number) => void;
 export const newId = ({ random }: Pick<Host, 'random'>): string =>
   Buffer.from(random.bytes(16)).toString('hex');
 
-export const notFound = (id: string): HoldfastError =>
+export const transactionNotFoundError = (id: string): HoldfastError =>
   new HoldfastError('not_found', `There is no transaction ${String(id).slice(0, 64)}.`);
 
 /** The transactions of one service. All its instances share the log, and write by compare-and-set. */
@@ -33,11 +33,11 @@ export class TransactionLog {
   readonly id: string;
   readonly isSqlite: boolean;
   /** The transactions without a parent. */
-  readonly roots: RecordTable;
+  readonly roots: TransactionRecordTable;
   /** These two tables exist only if a saga of the service has children. */
-  readonly children: RecordTable;
+  readonly children: TransactionRecordTable;
   readonly familiesTable: string;
-  readonly #tables: readonly RecordTable[];
+  readonly #tables: readonly TransactionRecordTable[];
   readonly #database: Database<AnyTables>;
   readonly #plain: LogTableAccess;
   readonly #host: Host;
@@ -58,8 +58,8 @@ export class TransactionLog {
     const prefix = tablePrefix(name);
     this.id = id;
     this.isSqlite = database.status().system === 'sqlite';
-    this.roots = new RecordTable(database, host.clock, `${prefix}_log`);
-    this.children = new RecordTable(database, host.clock, `${prefix}__child_log`);
+    this.roots = new TransactionRecordTable(database, host.clock, `${prefix}_log`);
+    this.children = new TransactionRecordTable(database, host.clock, `${prefix}__child_log`);
     this.familiesTable = `${prefix}_families`;
     this.#tables = hasChildren ? [this.roots, this.children] : [this.roots];
     this.#database = database;
@@ -71,7 +71,7 @@ export class TransactionLog {
     return this.#tables.includes(this.children);
   }
 
-  tableOf({ parent }: TransactionRecord): RecordTable {
+  tableOf({ parent }: TransactionRecord): TransactionRecordTable {
     return parent === undefined ? this.roots : this.children;
   }
 
@@ -100,7 +100,7 @@ export class TransactionLog {
       if (isStored) return draft;
       [record] = await table.select(bookkeeping(tx ?? this.#database, 'lease'), 'id = ?', [known.id]);
     }
-    throw notFound(known.id);
+    throw transactionNotFoundError(known.id);
   }
 
   /**
@@ -122,7 +122,7 @@ export class TransactionLog {
   /** Rejects with `not_found`. */
   async get(id: string, tx?: Queryable): Promise<TransactionRecord> {
     const [record] = await this.find([id].filter(isTransactionId), tx);
-    if (record === undefined) throw notFound(id);
+    if (record === undefined) throw transactionNotFoundError(id);
     return record;
   }
 
@@ -208,7 +208,7 @@ export class TransactionLog {
   }
 
   async #select(
-    tables: readonly RecordTable[],
+    tables: readonly TransactionRecordTable[],
     condition: string,
     values: readonly unknown[],
     tx?: Queryable,
@@ -230,5 +230,5 @@ export class TransactionLog {
 const lockOf = (id: string): string => BigInt(`0x${id.slice(0, 15)}`).toString();
 
 /** The stored form of an idempotency key. */
-export const hashKey = (name: string, key: string): string =>
+export const hashTransactionKey = (name: string, key: string): string =>
   hash('sha256', `${name}\n${key}`, 'base64url');

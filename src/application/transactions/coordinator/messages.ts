@@ -1,10 +1,10 @@
 import type { Logger } from '../../../foundation/telemetry/index.ts';
-import { stateOf, type TransactionRecord } from '../core/record.ts';
+import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import { describeLoss } from '../values.ts';
+import { describeLostFields } from '../values.ts';
 
 /** Logs what an operator should know about a stored change. `thrown` has the stack that the record lacks. */
-export function logChange(
+export function logTransactionChange(
   log: Logger,
   record: TransactionRecord,
   before: TransactionRecord,
@@ -14,7 +14,7 @@ export function logChange(
   const about = { transaction: id, name };
   for (const [index, { name: step, lost }] of steps.entries()) {
     if (lost === undefined || before.steps[index]?.lost !== undefined) continue;
-    log.warn({ status: 'result not stored', ...about, step, error: describeLoss(step, lost) });
+    log.warn({ status: 'result not stored', ...about, step, error: describeLostFields(step, lost) });
   }
   const isGivenUp = cause?.code === 'unavailable' || cause?.code === 'unknown';
   if (record.kind === 'saga' && isGivenUp && before.cause === undefined) {
@@ -31,5 +31,5 @@ export function logChange(
 
   if (finishedMs === undefined || record.parent !== undefined) return;
   const duration_ms = Math.round(finishedMs - record.createdMs);
-  log.info('transaction finished', { ...about, state: stateOf(record), duration_ms });
+  log.info('transaction finished', { ...about, state: transactionStateOf(record), duration_ms });
 }

@@ -13,10 +13,16 @@ import { childSagasOf } from '../children/define.ts';
 import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
-import { DecisionInquiry, type InquiryResponse, parse, paths, StepResolution } from '../wire.ts';
-import { Coordinator, type CoordinatorOptions, type TransactionClient } from './coordinator.ts';
+import {
+  DecisionInquiry,
+  type InquiryResponse,
+  parseWireValue,
+  StepResolution,
+  transactionPaths,
+} from '../wire.ts';
+import { type CoordinatorOptions, type TransactionClient, TransactionCoordinator } from './coordinator.ts';
 import { TransactionLog } from './log.ts';
-import { detailsOf } from './status.ts';
+import { transactionDetailsOf } from './status.ts';
 
 export type TransactionDefinitions = Readonly<Record<string, TransactionDefinition>>;
 
@@ -40,19 +46,19 @@ export async function openCoordinator<Definitions extends TransactionDefinitions
   definitions: Definitions,
   options: CoordinatorOptions = {},
 ): Promise<TransactionClients<Definitions>> {
-  return serve(app, context, await prepareCoordinator(context, definitions, options)).clients;
+  return serveCoordinator(app, context, await prepareCoordinator(context, definitions, options)).clients;
 }
 
 /** A coordinator that is not attached to a server yet, and does not look for unfinished transactions yet. */
 export interface PreparedCoordinator<Definitions> {
-  readonly coordinator: Coordinator;
+  readonly coordinator: TransactionCoordinator;
   readonly clients: TransactionClients<Definitions>;
   readonly endpoints: readonly Endpoint[];
   resume(): void;
   close(): Promise<void>;
 }
 
-export function serve<Definitions>(
+export function serveCoordinator<Definitions>(
   app: FastifyInstance,
   context: ServiceContext,
   prepared: PreparedCoordinator<Definitions>,
@@ -95,7 +101,7 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
 
   const hasChildren = [...all].some((definition) => childSagasOf(definition).length > 0);
   const log = await TransactionLog.open(context, hasChildren);
-  const coordinator = new Coordinator(context, log, byName, options);
+  const coordinator = new TransactionCoordinator(context, log, byName, options);
   const clients = Object.entries(definitions).map(([key, each]) => [key, coordinator.clientOf(each)]);
   return {
     coordinator,
@@ -111,15 +117,19 @@ const ListQuery = z.object({
   limit: z.coerce.number().int().min(1).max(limits.listLengthMax).default(50),
 });
 
-function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
+function endpointsOf(coordinator: TransactionCoordinator, service: string): Endpoint[] {
   const { log } = coordinator;
   const control = (action: 'retry' | 'cancel', problem: string): Endpoint =>
-    internalEndpoint('POST', `${paths.transactions}/:id/${action}`, async ({ params: { id = '' } }) => {
-      if (await coordinator[action](id)) return detailsOf(await log.get(id));
-      throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
-    });
+    internalEndpoint(
+      'POST',
+      `${transactionPaths.transactions}/:id/${action}`,
+      async ({ params: { id = '' } }) => {
+        if (await coordinator[action](id)) return transactionDetailsOf(await log.get(id));
+        throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
+      },
+    );
   const decisions = async ({ body }: EndpointRequest): Promise<InquiryResponse> => {
-    const inquiry = parse(DecisionInquiry, body);
+    const inquiry = parseWireValue(DecisionInquiry, body);
     if (inquiry.log !== log.id) {
       const text = `This instance of ${service} has another log: all must share one database.`;
       throw new HoldfastError('failed_precondition', text);
@@ -128,14 +138,17 @@ function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
     return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
   };
   return [
-    internalEndpoint('POST', paths.inquiry, decisions, { names: everyService, option: 'the participants' }),
-    internalEndpoint('GET', paths.transactions, async ({ query }) => {
-      const { state, limit } = parse(ListQuery, query);
-      return (await log.list(state, limit)).map(detailsOf);
+    internalEndpoint('POST', transactionPaths.inquiry, decisions, {
+      names: everyService,
+      option: 'the participants',
+    }),
+    internalEndpoint('GET', transactionPaths.transactions, async ({ query }) => {
+      const { state, limit } = parseWireValue(ListQuery, query);
+      return (await log.list(state, limit)).map(transactionDetailsOf);
     }),
     internalEndpoint(
       'GET',
-      `${paths.transactions}/:id`,
+      `${transactionPaths.transactions}/:id`,
       async ({ params: { id = '' } }) => coordinator.details(await log.get(id)),
       // The gateway shows clients the status of a transaction.
       { names: ['gateway'], option: 'the readers of its transactions' },
@@ -143,10 +156,10 @@ function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
     ...(['skip', 'abort'] as const).map((action) =>
       internalEndpoint(
         'POST',
-        `${paths.transactions}/:id/${action}`,
+        `${transactionPaths.transactions}/:id/${action}`,
         async ({ params: { id = '' }, body }) => {
-          await coordinator.resolve(id, { action, ...parse(StepResolution, body) });
-          return detailsOf(await log.get(id));
+          await coordinator.resolve(id, { action, ...parseWireValue(StepResolution, body) });
+          return transactionDetailsOf(await log.get(id));
         },
       ),
     ),

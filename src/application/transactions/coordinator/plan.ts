@@ -2,10 +2,10 @@
 import { decodeOutput, withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
-import { currentStep, resume as resumeSaga, settle } from '../core/saga.ts';
-import { resume as resumeTwoPhase } from '../core/two-phase.ts';
+import { applyStepOutcome, currentStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
+import { resumeTwoPhaseRecord as resumeTwoPhase } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { copyOf, hasDates, resultsOf, storedResults } from './results.ts';
+import { cloneJson, hasDates, stepResultsOf, storedStepResults } from './results.ts';
 
 export const stepNamed = (
   definition: TransactionDefinition | undefined,
@@ -13,10 +13,10 @@ export const stepNamed = (
 ): StepDefinition | undefined => definition?.steps.find((step) => step.name === name);
 
 /** Maps a step's name in the code to the name under which the log stores it. */
-export const storedNameOf = ({ steps }: TransactionDefinition, name: string): string =>
+export const storedStepNameOf = ({ steps }: TransactionDefinition, name: string): string =>
   steps.find(({ currentName }) => currentName === name)?.name ?? name;
 
-export function newRecord(
+export function newTransactionRecord(
   definition: TransactionDefinition,
   fields: Pick<TransactionRecord, 'id' | 'input' | 'startedBy' | 'traceparent'>,
   nowMs: number,
@@ -44,7 +44,8 @@ export function newRecord(
   return record;
 }
 
-export const inputOf = (record: TransactionRecord): unknown => record.inputWithDefaults ?? record.input;
+export const transactionInputOf = (record: TransactionRecord): unknown =>
+  record.inputWithDefaults ?? record.input;
 
 /**
  * Marks the steps at the end that have no compensation. Their authors expect no rollback after them, so a
@@ -67,19 +68,21 @@ export function markFinalSteps(
 }
 
 /** Takes the lease, with a new fencing token. */
-export function claim(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
+export function claimTransaction(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
   draft.epoch += 1;
   markFinalSteps(draft, plan.definition);
 
   // The defaults are stored, so that one such as a random id is the same for every step.
   const isNew = draft.version === 1;
-  const input = isNew ? draft.input : withSchemaDefaults(plan.definition?.schema, inputOf(draft));
+  const input = isNew
+    ? draft.input
+    : withSchemaDefaults(plan.definition?.schema, transactionInputOf(draft));
   if (input !== draft.input) draft.inputWithDefaults = input;
 
   const attemptsMax = stepNamed(plan.definition, currentStep(draft)?.name)?.attemptsMax;
   if (draft.kind === 'saga') resumeSaga(draft, nowMs, attemptsMax);
   else resumeTwoPhase(draft, nowMs);
-  skipExcluded(draft, nowMs, plan);
+  skipExcludedSteps(draft, nowMs, plan);
 }
 
 export interface DefinitionContext {
@@ -88,7 +91,7 @@ export interface DefinitionContext {
 }
 
 /** Skips steps before an attempt at them is stored, so that a crash cannot make them look attempted. */
-export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
+export function skipExcludedSteps(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
   const { definition } = plan;
   while (draft.isLeased && draft.decision === undefined && draft.parent?.request === undefined) {
     const step = currentStep(draft);
@@ -97,25 +100,28 @@ export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Defi
     if (definition && hasDates(definition)) return;
 
     try {
-      const values = { input: copyOf(inputOf(draft)), results: storedResults(definition, draft) };
+      const values = {
+        input: cloneJson(transactionInputOf(draft)),
+        results: storedStepResults(definition, draft),
+      };
       if (defined.when(contextWith(plan, draft, step.name, values))) return;
     } catch {
       // If the condition throws, the step is not skipped. Its attempt evaluates the condition again, and
       // records the error.
       return;
     }
-    settle(draft, { type: 'skipped' }, nowMs);
+    applyStepOutcome(draft, { type: 'skipped' }, nowMs);
   }
 }
 
 /** The context of a step's functions. */
-export async function contextOf(
+export async function stepContextOf(
   plan: DefinitionContext,
   record: TransactionRecord,
   step: string,
 ): Promise<StepValues> {
-  const input = await decodeOutput(plan.definition?.schema, copyOf(inputOf(record)));
-  return contextWith(plan, record, step, { input, results: await resultsOf(plan.definition, record) });
+  const input = await decodeOutput(plan.definition?.schema, cloneJson(transactionInputOf(record)));
+  return contextWith(plan, record, step, { input, results: await stepResultsOf(plan.definition, record) });
 }
 
 export interface StepValues {

@@ -3,22 +3,22 @@ import { decodeOutput, toJsonQuickly, withSchemaDefaults } from '../../../founda
 import { childSagasOf, type SettledChild } from '../children/define.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { defineResult } from '../values.ts';
+import { defineStepResult } from '../values.ts';
 
 type Results = Record<string, unknown>;
 
 /** A step that modifies its input or a result must not change what is stored. */
-export const copyOf = (json: unknown): unknown =>
+export const cloneJson = (json: unknown): unknown =>
   json === undefined ? undefined : toJsonQuickly(json).json;
 
 /** The results with their dates still as strings. */
-export function storedResults(
+export function storedStepResults(
   definition: TransactionDefinition | undefined,
   record: TransactionRecord,
 ): Results {
   const results = {};
   for (const { name, result, lost } of record.steps)
-    defineResult(results, name, { result: copyOf(result), lost });
+    defineStepResult(results, name, { result: cloneJson(result), lost });
 
   for (const { step, holder } of stepsIn(definition, results)) {
     const stored = Object.getOwnPropertyDescriptor(holder, step.name);
@@ -32,11 +32,11 @@ export function storedResults(
   return results;
 }
 
-export async function resultsOf(
+export async function stepResultsOf(
   definition: TransactionDefinition | undefined,
   record: TransactionRecord,
 ): Promise<Results> {
-  const results = storedResults(definition, record);
+  const results = storedStepResults(definition, record);
 
   for (const { step, holder } of stepsIn(definition, results)) {
     const schema = step.result ?? step.payload;

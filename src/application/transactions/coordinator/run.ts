@@ -1,39 +1,50 @@
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
-import { pauseMsAfter, retryAfterMsOf, settlesWithin } from '../../background/index.ts';
+import { retryAfterMsOf, retryDelayMs, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { ChildrenPlan } from '../children/define.ts';
 import { handleChildRequest } from '../children/protocol.ts';
 import { ChildrenStep } from '../children/step.ts';
-import type { TreeChange, TreeWriter } from '../children/tree-writer.ts';
+import type { SagaTreeChange, SagaTreeWriter } from '../children/tree-writer.ts';
 import type { ParticipantPhase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
 import {
+  advanceSaga,
+  applyStepOutcome,
   currentStep,
-  hasBegun,
+  hasStepBegun,
   isCancelling,
   mayRefuse,
   mayStillCommit,
   postponeAttempt,
-  proceed,
   type StepOutcome,
-  settle,
   withdrawAttempt,
 } from '../core/saga.ts';
-import { acknowledge, decide, uninformedParticipants, type Votes } from '../core/two-phase.ts';
+import {
+  decideFromVotes,
+  type ParticipantVotes,
+  recordAcknowledgements,
+  uninformedParticipants,
+} from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { deliveryFromError, errorText, outcomeOfError, usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { storableResult, toStorableValue } from '../values.ts';
-import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
+import { postInternalRequest, type StepRequest, type StepResponse, transactionPaths } from '../wire.ts';
 import type { RecordChange, TransactionLog } from './log.ts';
-import { contextOf, inputOf, type StepValues, skipExcluded, stepNamed } from './plan.ts';
+import {
+  type StepValues,
+  skipExcludedSteps,
+  stepContextOf,
+  stepNamed,
+  transactionInputOf,
+} from './plan.ts';
 import { stepResultOf } from './results.ts';
 
 export interface TransactionRunDependencies {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
-  readonly trees: TreeWriter;
+  readonly trees: SagaTreeWriter;
   /** Called with every version that the run has stored, and with what the latest attempt threw. */
   stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void;
   isStopped(): boolean;
@@ -49,7 +60,7 @@ class Cancelled extends Error {}
 
 /** After another writer's change, the step runs again under a renewed lease, unless it was cancelled. */
 const resumeAfterChange: RecordChange = (draft, nowMs) => {
-  if (isCancelling(draft)) proceed(draft, nowMs);
+  if (isCancelling(draft)) advanceSaga(draft, nowMs);
   else lease(draft, nowMs);
 };
 
@@ -89,16 +100,16 @@ export class TransactionRun {
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
         const votes = await this.#renewing(this.#collectVotes());
-        await this.#store((draft, nowMs) => decide(draft, votes, nowMs));
+        await this.#store((draft, nowMs) => decideFromVotes(draft, votes, nowMs));
       } else {
         const errors = await this.#renewing(this.#announce(this.#record.decision));
-        await this.#store((draft, nowMs) => acknowledge(draft, errors, nowMs));
+        await this.#store((draft, nowMs) => recordAcknowledgements(draft, errors, nowMs));
       }
     }
   }
 
   /** Runs or compensates the current step. Returns undefined if the outcome is stored already. */
-  async #attempt(): Promise<StepOutcome | TreeChange | undefined> {
+  async #attempt(): Promise<StepOutcome | SagaTreeChange | undefined> {
     const current = must(currentStep(this.#record), 'a step of a leased saga');
     const { name, kind } = current;
     const { decision } = this.#record;
@@ -117,7 +128,7 @@ export class TransactionRun {
     let given: StepValues;
     try {
       given = await this.#contextOf(name);
-      const maySkip = decision === undefined && !hasBegun(current);
+      const maySkip = decision === undefined && !hasStepBegun(current);
       if (maySkip && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
       if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
     } catch (error) {
@@ -150,7 +161,7 @@ export class TransactionRun {
     plan: ChildrenPlan,
     given: StepValues,
     failed: (error: unknown) => StepOutcome,
-  ): Promise<StepOutcome | TreeChange> {
+  ): Promise<StepOutcome | SagaTreeChange> {
     const { context, log } = this.#parts;
     const evaluate = async <T>(work: () => Promise<T>): Promise<T | StepOutcome> => {
       const result = work().catch(failed);
@@ -207,7 +218,7 @@ export class TransactionRun {
       }
 
       if (!(error instanceof Cancelled)) return failed(error);
-      await this.#store(proceed);
+      await this.#store(advanceSaga);
       return undefined;
     }
     this.#adopt(record);
@@ -215,8 +226,8 @@ export class TransactionRun {
   }
 
   #settle(draft: TransactionRecord, outcome: StepOutcome, nowMs: number): void {
-    settle(draft, outcome, nowMs, outcome.type === 'done' ? undefined : this.#pauseMs(draft));
-    skipExcluded(draft, nowMs, { context: this.#parts.context, definition: this.#definition });
+    applyStepOutcome(draft, outcome, nowMs, outcome.type === 'done' ? undefined : this.#pauseMs(draft));
+    skipExcludedSteps(draft, nowMs, { context: this.#parts.context, definition: this.#definition });
     if (draft.isLeased && this.#parts.handsBack(draft)) withdrawAttempt(draft, nowMs);
   }
 
@@ -228,12 +239,12 @@ export class TransactionRun {
     const failure = { earlierCount: record.failures, error };
 
     const hasOwnPolicy = backoffMs !== undefined || backoffMsMax !== undefined;
-    if (hasOwnPolicy) return pauseMsAfter(failure, { backoffMs, backoffMsMax }, host);
+    if (hasOwnPolicy) return retryDelayMs(failure, { backoffMs, backoffMsMax }, host);
 
     const requestedMs = retryAfterMsOf(error, host.clock.wallMs());
     const isGeneralHint = error instanceof HoldfastError && requestedMs <= limits.generalRetryAfterMs;
     if (requestedMs === 0 || isGeneralHint) return undefined;
-    return pauseMsAfter(
+    return retryDelayMs(
       failure,
       { backoffMs: limits.backoffMsMin, backoffMsMax: limits.backoffMsMax },
       host,
@@ -253,7 +264,7 @@ export class TransactionRun {
    * Preparing in order means that transactions with the same participants queue for locks and do not
    * deadlock.
    */
-  async #collectVotes(): Promise<Votes> {
+  async #collectVotes(): Promise<ParticipantVotes> {
     const { steps } = this.#record;
     for (const [prepared, { name: step }] of steps.entries()) {
       const response = await this.#send(step, 'prepare');
@@ -288,7 +299,7 @@ export class TransactionRun {
     let isSent = false;
     try {
       const needsInput = phase === 'run' || phase === 'prepare';
-      let input = needsInput ? inputOf(record) : undefined;
+      let input = needsInput ? transactionInputOf(record) : undefined;
       if (needsInput && step.input) input = step.input(await this.#contextOf(name));
 
       const json: StepRequest = {
@@ -305,7 +316,11 @@ export class TransactionRun {
 
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
       isSent = true;
-      return await post(context, step.service, { path: paths.participant, json, timeoutMs });
+      return await postInternalRequest(context, step.service, {
+        path: transactionPaths.participant,
+        json,
+        timeoutMs,
+      });
     } catch (error) {
       this.#thrown = error;
       const mayHaveArrived = isSent && deliveryFromError(error) !== 'unsent';
@@ -316,7 +331,7 @@ export class TransactionRun {
   async #contextOf(step: string): Promise<StepValues> {
     const { id, decision, cause } = this.#record;
     const plan = { context: this.#parts.context, definition: this.#definition };
-    const given = await contextOf(plan, this.#record, step);
+    const given = await stepContextOf(plan, this.#record, step);
     if (decision !== 'abort') return given;
 
     const result = stepResultOf(given.results, must(this.#stepNamed(step), 'the step to compensate'));

@@ -1,18 +1,18 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
-import { drainWithService, Poller, settlesWithin } from '../../background/index.ts';
+import { BackgroundPoller, drainWithService, settlesWithin } from '../../background/index.ts';
 import { rootIdOf } from '../children/rows.ts';
-import { TreeWriter } from '../children/tree-writer.ts';
-import { stateOf, type TransactionRecord } from '../core/record.ts';
+import { SagaTreeWriter } from '../children/tree-writer.ts';
+import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 import { currentStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import { recoveryPollOptions } from '../timing.ts';
-import { logChange } from './messages.ts';
-import { claim } from './plan.ts';
+import { logTransactionChange } from './messages.ts';
+import { claimTransaction } from './plan.ts';
 import { FencedError, TransactionRun, type TransactionRunDependencies } from './run.ts';
 
-export interface SchedulerOptions extends Pick<TransactionRunDependencies, 'context' | 'log'> {
+export interface TransactionSchedulerOptions extends Pick<TransactionRunDependencies, 'context' | 'log'> {
   readonly definitions: ReadonlyMap<string, TransactionDefinition>;
   readonly retentionMs: number;
   readonly onStuckCount: ((count: number) => void) | undefined;
@@ -33,25 +33,25 @@ const isOwnerSilent: typeof isDue = (record, nowMs) =>
   isDue(record, nowMs + limits.leaseMs - limits.awaitedLeaseMs);
 
 /** Claims the transactions that are due, runs them, and removes old ones. */
-export class Scheduler {
-  readonly #options: SchedulerOptions;
+export class TransactionScheduler {
+  readonly #options: TransactionSchedulerOptions;
   readonly #parts: TransactionRunDependencies;
   readonly #runs = new Map<string, Promise<void>>();
-  readonly #poller: Poller;
-  readonly #maintenance: Poller;
+  readonly #poller: BackgroundPoller;
+  readonly #maintenance: BackgroundPoller;
   readonly #countFinished: (name: string, outcome: string) => void;
   #stuckCount = 0;
   readonly #drain: () => Promise<void>;
   /** While it is draining, the coordinator begins steps only for the callers that are still waiting. */
   #state: 'open' | 'draining' | 'closed' = 'open';
 
-  constructor(options: SchedulerOptions) {
+  constructor(options: TransactionSchedulerOptions) {
     const { context, log, retentionMs } = options;
     this.#options = options;
     this.#parts = {
       ...options,
       stored: (record, before, thrown) => this.#stored(record, before, thrown),
-      trees: new TreeWriter({
+      trees: new SagaTreeWriter({
         context,
         log,
         claimAll: (drafts, nowMs) => this.#claimAll(drafts, nowMs),
@@ -64,14 +64,18 @@ export class Scheduler {
     // A run gives its lease up when its step ends.
     this.#drain = drainWithService(context, { finish: () => this.#finish(), release: async () => {} });
 
-    this.#poller = new Poller(context, recoveryPollOptions(limits.pollMs), () => this.#poll());
-    this.#maintenance = new Poller(context, recoveryPollOptions(limits.maintenanceMs), async () => {
-      this.#stuckCount = await log.countStuck();
-      options.onStuckCount?.(this.#stuckCount);
-      if (await log.removeFinished(context.host.clock.wallMs() - retentionMs)) {
-        this.#maintenance.within(limits.pollMs);
-      }
-    });
+    this.#poller = new BackgroundPoller(context, recoveryPollOptions(limits.pollMs), () => this.#poll());
+    this.#maintenance = new BackgroundPoller(
+      context,
+      recoveryPollOptions(limits.maintenanceMs),
+      async () => {
+        this.#stuckCount = await log.countStuck();
+        options.onStuckCount?.(this.#stuckCount);
+        if (await log.removeFinished(context.host.clock.wallMs() - retentionMs)) {
+          this.#maintenance.within(limits.pollMs);
+        }
+      },
+    );
 
     const { meter } = context;
     const finished = meter.counter(
@@ -175,7 +179,7 @@ export class Scheduler {
     try {
       const record = await this.#options.log.change(known, (draft, nowMs) => {
         if (!mayClaim(draft, nowMs)) throw new FencedError();
-        claim(draft, nowMs, { context, definition: definitions.get(draft.name) });
+        claimTransaction(draft, nowMs, { context, definition: definitions.get(draft.name) });
       });
       this.#stored(record, known);
       if (record.isLeased) this.run(record);
@@ -190,16 +194,18 @@ export class Scheduler {
       .filter((draft) => this.#state === 'open' || isAwaited(rootIdOf(draft)))
       .slice(0, Math.max(0, limits.runsMax - this.#runs.size));
 
-    for (const draft of claimed) claim(draft, nowMs, { context, definition: definitions.get(draft.name) });
+    for (const draft of claimed)
+      claimTransaction(draft, nowMs, { context, definition: definitions.get(draft.name) });
     return claimed;
   }
 
   #stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void {
     const { context, stored } = this.#options;
     const { name, dueMs, isLeased, finishedMs } = record;
-    if (finishedMs !== undefined && record.parent === undefined) this.#countFinished(name, stateOf(record));
+    if (finishedMs !== undefined && record.parent === undefined)
+      this.#countFinished(name, transactionStateOf(record));
     else if (!isLeased && dueMs !== null) this.#poller.within(dueMs - record.updatedMs);
-    logChange(context.log, record, before, thrown);
+    logTransactionChange(context.log, record, before, thrown);
     stored(record);
   }
 }

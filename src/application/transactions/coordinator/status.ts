@@ -1,13 +1,13 @@
 import { parseTraceparent } from '../../../network/calls/index.ts';
 import {
   mayCancel,
-  type Resolution,
+  type OperatorResolution,
   type StepState,
-  stateOf,
   type TransactionRecord,
   type TransactionState,
+  transactionStateOf,
 } from '../core/record.ts';
-import { mayAbort, maySkip } from '../core/resolution.ts';
+import { mayAbort, maySkipStep } from '../core/resolution.ts';
 import { currentStep } from '../core/saga.ts';
 
 /** The status that any holder of the id may see. It contains no input, results or error messages. */
@@ -46,7 +46,7 @@ export interface TransactionDetails extends TransactionStatus {
   /** The failing step that an operator may skip, and whether the saga may be aborted from it instead. */
   readonly skippable?: string | undefined;
   readonly mayAbort?: boolean | undefined;
-  readonly resolutions?: readonly Resolution[] | undefined;
+  readonly resolutions?: readonly OperatorResolution[] | undefined;
 }
 
 /** The counts of a step's children, and the details of a few: the failed, the active and the latest. */
@@ -60,10 +60,10 @@ export interface ChildrenProgress {
   readonly shown: readonly TransactionDetails[];
 }
 
-export function detailsOf(record: TransactionRecord): TransactionDetails {
+export function transactionDetailsOf(record: TransactionRecord): TransactionDetails {
   const { id, name, kind, decision, startedBy, createdMs, updatedMs } = record;
   return {
-    ...{ id, name, kind, state: stateOf(record), decision, startedBy, createdMs, updatedMs },
+    ...{ id, name, kind, state: transactionStateOf(record), decision, startedBy, createdMs, updatedMs },
     steps: record.steps.map(({ name, state, attempts, compensationAttempts, error }) => {
       return { name, state, attempts, compensationAttempts, error };
     }),
@@ -71,7 +71,7 @@ export function detailsOf(record: TransactionRecord): TransactionDetails {
     cause: record.cause?.message,
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
-    skippable: maySkip(record) ? currentStep(record)?.name : undefined,
+    skippable: maySkipStep(record) ? currentStep(record)?.name : undefined,
     mayAbort: mayAbort(record),
     resolutions: record.resolutions,
     mayRetry: record.failures > 0,
@@ -79,7 +79,13 @@ export function detailsOf(record: TransactionRecord): TransactionDetails {
   };
 }
 
-export function statusOf({ id, name, kind, state, steps }: TransactionStatus): TransactionStatus {
+export function transactionStatusOf({
+  id,
+  name,
+  kind,
+  state,
+  steps,
+}: TransactionStatus): TransactionStatus {
   return {
     id,
     name,

@@ -2,8 +2,8 @@ import { CompiledQuery, type Kysely } from 'kysely';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type AnyTables, bookkeeping, type Database } from '../../../storage/database/index.ts';
-import { Batcher } from '../../background/index.ts';
-import { stateOf, type TransactionRecord } from '../core/record.ts';
+import { RowBatcher } from '../../background/index.ts';
+import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 
 /** The platform's access to the database, or to an open transaction on it. */
 export type LogTableAccess = Kysely<AnyTables>;
@@ -19,11 +19,11 @@ const isNextVersion = 'stored.version = excluded.version - 1';
 const notNullViolation = '23502';
 
 /** A table of transaction records, which are written by compare-and-set on their version. */
-export class RecordTable {
+export class TransactionRecordTable {
   readonly name: string;
   /** Writes outside a transaction, which share their commits. */
-  readonly inserts: Batcher<NewRecordRow>;
-  readonly updates: Batcher<TransactionRecord>;
+  readonly inserts: RowBatcher<NewRecordRow>;
+  readonly updates: RowBatcher<TransactionRecord>;
   readonly #isSqlite: boolean;
 
   constructor(database: Database<AnyTables>, clock: Clock, name: string) {
@@ -32,8 +32,8 @@ export class RecordTable {
 
     // Every write of a record may begin or renew a lease.
     const urgent = bookkeeping(database, 'lease');
-    this.inserts = new Batcher(clock, (rows) => this.insert(urgent, rows));
-    this.updates = new Batcher(clock, (records) => this.update(urgent, records));
+    this.inserts = new RowBatcher(clock, (rows) => this.insert(urgent, rows));
+    this.updates = new RowBatcher(clock, (records) => this.update(urgent, records));
   }
 
   async select(
@@ -123,5 +123,5 @@ export const idInListSql = (ids: readonly string[]): string => `id IN (${ids.map
 
 function columnsOf(record: TransactionRecord): unknown[] {
   const { id, version, dueMs, finishedMs = null } = record;
-  return [id, version, stateOf(record), dueMs, finishedMs, JSON.stringify(record)];
+  return [id, version, transactionStateOf(record), dueMs, finishedMs, JSON.stringify(record)];
 }

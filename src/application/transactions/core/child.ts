@@ -1,8 +1,8 @@
 /** The state changes of child sagas and their parent when a relative is aborted, cancelled or finished. */
 import { must } from '../../../foundation/std/index.ts';
 import {
-  backOff,
-  cancellation,
+  backOffTransaction,
+  cancellationFailure,
   type Failure,
   type ParentLink,
   releaseLeaseUntil,
@@ -35,7 +35,7 @@ export function denyAbort(child: TransactionRecord, nowMs: number): void {
   const step = must(currentStep(child), 'the step that refused');
   step.state = 'running';
   child.failures = Math.max(1, step.attempts);
-  backOff(child, nowMs);
+  backOffTransaction(child, nowMs);
 }
 
 /** Makes a child compensate its steps and report again, whether it is running or has ended. */
@@ -44,7 +44,7 @@ export function cancelChild(child: TransactionRecord, nowMs: number): void {
   child.isCancelled = true;
   delete child.finishedMs;
 
-  if (child.decision === 'commit') abort(child, cancellation);
+  if (child.decision === 'commit') abort(child, cancellationFailure);
   wake(child, nowMs);
 }
 

@@ -41,7 +41,7 @@ export interface TransactionRecord {
   failures: number;
   /** How many of the latest attempts ended because their coordinator stopped. */
   interruptions?: number;
-  resolutions?: readonly Resolution[];
+  resolutions?: readonly OperatorResolution[];
   /** Set when nothing is left to do. */
   finishedMs?: number;
 }
@@ -65,7 +65,7 @@ export interface ParentLink {
 }
 
 /** What an operator has decided about a step, and why. */
-export interface Resolution {
+export interface OperatorResolution {
   readonly action: 'skip' | 'commit' | 'abort';
   readonly step: string;
   readonly reason: string;
@@ -135,7 +135,7 @@ export const transactionStates = [
 ] as const;
 export type TransactionState = (typeof transactionStates)[number];
 
-export function stateOf(record: TransactionRecord): TransactionState {
+export function transactionStateOf(record: TransactionRecord): TransactionState {
   const { decision, failures, finishedMs, kind, steps } = record;
   if (failures >= limits.stuckAfterFailures) return 'stuck';
   if (decision === 'commit') return 'committed';
@@ -167,7 +167,7 @@ export function releaseLeaseUntil(record: TransactionRecord, dueMs: number | nul
   record.dueMs = dueMs;
 }
 
-export function backOff(record: TransactionRecord, nowMs: number): void {
+export function backOffTransaction(record: TransactionRecord, nowMs: number): void {
   const { failures } = record;
   const delayMs = Math.min(limits.backoffMsMin * 2 ** (failures - 1), limits.backoffMsMax);
   releaseLeaseUntil(
@@ -176,7 +176,7 @@ export function backOff(record: TransactionRecord, nowMs: number): void {
   );
 }
 
-export function finish(record: TransactionRecord, nowMs: number): void {
+export function finishTransaction(record: TransactionRecord, nowMs: number): void {
   releaseLeaseUntil(record, null);
   record.failures = 0;
   record.finishedMs = nowMs;
@@ -213,7 +213,7 @@ export const mayCancel = (record: TransactionRecord): boolean =>
   !isPastPivot(record) &&
   !isPastFinalStep(record);
 
-export const cancellation: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
+export const cancellationFailure: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
 
 /** Cancels the transaction. Returns false if it is too late to cancel. */
 export function cancel(record: TransactionRecord, nowMs: number): boolean {

@@ -1,15 +1,15 @@
 /** How an operator resolves a saga that cannot end by itself. Each resolution is recorded in the saga. */
-import { mayCancel, type Resolution, releaseLeaseUntil, type TransactionRecord } from './record.ts';
-import { abandon, abort, currentStep, mayHaveIrreversibleEffect } from './saga.ts';
+import { mayCancel, type OperatorResolution, releaseLeaseUntil, type TransactionRecord } from './record.ts';
+import { abandonCompensation, abort, currentStep, mayHaveIrreversibleEffect } from './saga.ts';
 
 /** Whether the saga has a failing step or compensation that a cancellation would not end. */
-export const maySkip = (record: TransactionRecord): boolean =>
+export const maySkipStep = (record: TransactionRecord): boolean =>
   record.kind === 'saga' && record.failures > 0 && !mayCancel(record);
 
 /** Whether the saga is failing at a step from which it could be compensated, if the step had no effect. */
 export function mayAbort(record: TransactionRecord): boolean {
   const step = currentStep(record);
-  if (!maySkip(record) || record.decision !== undefined || step === undefined) return false;
+  if (!maySkipStep(record) || record.decision !== undefined || step === undefined) return false;
   if (step.kind === 'children' || record.parent?.mustSucceed === true) return false;
 
   const earlier = record.steps.slice(0, record.steps.indexOf(step));
@@ -20,9 +20,12 @@ export function mayAbort(record: TransactionRecord): boolean {
 }
 
 /** Returns why the resolution does not apply, or undefined after applying it. */
-export function resolve(record: TransactionRecord, resolution: Resolution): string | undefined {
+export function applyResolution(
+  record: TransactionRecord,
+  resolution: OperatorResolution,
+): string | undefined {
   const step = currentStep(record);
-  if (!maySkip(record) || step === undefined) return 'has no step that only an operator can end';
+  if (!maySkipStep(record) || step === undefined) return 'has no step that only an operator can end';
   if (step.name !== resolution.step) return `is at the step ${step.name}, not ${resolution.step}`;
   if (resolution.action === 'abort') {
     if (!mayAbort(record)) return 'has passed the last step at which it could be aborted';
@@ -33,7 +36,7 @@ export function resolve(record: TransactionRecord, resolution: Resolution): stri
       step: step.name,
     });
   } else if (record.decision === 'abort') {
-    abandon(record, step);
+    abandonCompensation(record, step);
   } else step.state = 'skipped';
   step.hasEffect = false;
   record.failures = 0;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { stateOf, wake } from './record.ts';
-import { resume, settle } from './saga.ts';
+import { transactionStateOf, wake } from './record.ts';
+import { applyStepOutcome, resumeSagaRecord } from './saga.ts';
 
 /** Returns a saga whose first step is done, and whose second is being attempted. */
 function attempting(second) {
@@ -14,15 +14,15 @@ function attempting(second) {
     failures: 0,
     steps: steps.map((step) => ({ ...step, state: 'pending', attempts: 0 })),
   };
-  resume(record, 0, 10);
-  settle(record, { type: 'done' }, 0);
+  resumeSagaRecord(record, 0, 10);
+  applyStepOutcome(record, { type: 'done' }, 0);
   return record;
 }
 
 /** Simulates a coordinator crash during every attempt, while `goesOn` returns true and the saga is due. */
 function crash(record, attemptsMax, goesOn = () => true) {
   for (let round = 0; round < 100 && record.dueMs !== null && goesOn(); round++)
-    resume(record, record.dueMs, attemptsMax);
+    resumeSagaRecord(record, record.dueMs, attemptsMax);
 }
 
 describe('a step that kills its process', () => {
@@ -43,17 +43,21 @@ describe('a step that kills its process', () => {
   ])('a step that kills its process waits for an operator if it %s', (_, step, attemptsMax) => {
     const record = attempting(step);
     crash(record, attemptsMax);
-    expect([stateOf(record), record.dueMs, record.steps[1].attempts]).toEqual(['stuck', null, 5]);
+    expect([transactionStateOf(record), record.dueMs, record.steps[1].attempts]).toEqual([
+      'stuck',
+      null,
+      5,
+    ]);
     wake(record, 0);
-    resume(record, 0, attemptsMax);
-    settle(record, { type: 'done' }, 0);
-    expect(stateOf(record)).toBe('committed');
+    resumeSagaRecord(record, 0, attemptsMax);
+    applyStepOutcome(record, { type: 'done' }, 0);
+    expect(transactionStateOf(record)).toBe('committed');
   });
 
   it('a saga waits for an operator if a compensation also kills its process', () => {
     const record = attempting();
     crash(record, 2);
-    expect([stateOf(record), record.dueMs, record.steps[1].compensationAttempts]).toEqual([
+    expect([transactionStateOf(record), record.dueMs, record.steps[1].compensationAttempts]).toEqual([
       'stuck',
       null,
       5,
@@ -63,9 +67,10 @@ describe('a step that kills its process', () => {
 
 it('gives up a failing step after about 20 s, and marks a failing pivot stuck after about 70 s', () => {
   const failUntil = (record, state) => {
-    for (let nowMs = 0; ; resume(record, nowMs, 10)) {
-      settle(record, { type: 'failed', error: 'down', attemptsMax: 10 }, nowMs);
-      if (stateOf(record) === state) return [Math.round(nowMs / 10_000) * 10, record.dueMs - nowMs];
+    for (let nowMs = 0; ; resumeSagaRecord(record, nowMs, 10)) {
+      applyStepOutcome(record, { type: 'failed', error: 'down', attemptsMax: 10 }, nowMs);
+      if (transactionStateOf(record) === state)
+        return [Math.round(nowMs / 10_000) * 10, record.dueMs - nowMs];
       nowMs = record.dueMs;
     }
   };
@@ -76,10 +81,10 @@ it('gives up a failing step after about 20 s, and marks a failing pivot stuck af
 it('makes a saga stuck, and does not give it up, while the program lacks its step', () => {
   const record = attempting();
   for (let count = 0; count < 20; count++) {
-    settle(record, { type: 'missing', error: 'no step pay' }, 0);
-    resume(record, 0, 10);
+    applyStepOutcome(record, { type: 'missing', error: 'no step pay' }, 0);
+    resumeSagaRecord(record, 0, 10);
   }
-  expect([stateOf(record), record.decision, record.steps[1].error]).toEqual([
+  expect([transactionStateOf(record), record.decision, record.steps[1].error]).toEqual([
     'stuck',
     undefined,
     'no step pay',
@@ -89,15 +94,15 @@ it('makes a saga stuck, and does not give it up, while the program lacks its ste
 it('keeps retrying a final step that sets no attemptsMax', () => {
   const record = attempting({ isFinal: true });
   for (let count = 0; count < 20; count++) {
-    settle(record, { type: 'failed', error: 'down' }, 0);
-    resume(record, 0);
+    applyStepOutcome(record, { type: 'failed', error: 'down' }, 0);
+    resumeSagaRecord(record, 0);
   }
-  expect([stateOf(record), record.decision]).toEqual(['stuck', undefined]);
+  expect([transactionStateOf(record), record.decision]).toEqual(['stuck', undefined]);
 });
 
 it('ends as abandoned if an earlier release accepts a cancellation during a final step', () => {
   const record = attempting({ isFinal: true });
   record.isCancelled = true;
-  while (record.finishedMs === undefined) settle(record, { type: 'done' }, 0);
-  expect([stateOf(record), record.cause.code]).toEqual(['abandoned', 'unknown']);
+  while (record.finishedMs === undefined) applyStepOutcome(record, { type: 'done' }, 0);
+  expect([transactionStateOf(record), record.cause.code]).toEqual(['abandoned', 'unknown']);
 });

@@ -6,10 +6,10 @@
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
-  backOff,
-  cancellation,
+  backOffTransaction,
+  cancellationFailure,
   type Failure,
-  finish,
+  finishTransaction,
   hasLastingEffect,
   isPastPivot,
   lease,
@@ -53,7 +53,7 @@ const interruption = 'The coordinator stopped during the attempt.';
 /**
  * Whether the step's code has been called. If so, a condition that a later deployment adds does not apply.
  */
-export const hasBegun = ({ hasEffect, error }: StepRecord): boolean =>
+export const hasStepBegun = ({ hasEffect, error }: StepRecord): boolean =>
   hasEffect === true && error !== interruption;
 
 /** The step to run or to compensate next. */
@@ -72,11 +72,11 @@ export function mayRefuse(record: TransactionRecord): boolean {
 }
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
-export function resume(record: TransactionRecord, nowMs: number, attemptsMax?: number): void {
+export function resumeSagaRecord(record: TransactionRecord, nowMs: number, attemptsMax?: number): void {
   // A parent or a child that was interrupted between steps, while updating its family's record, has made no
   // attempt.
   if (record.parent?.request !== undefined || currentStep(record)?.kind === 'children') {
-    proceed(record, nowMs);
+    advanceSaga(record, nowMs);
     return;
   }
 
@@ -88,7 +88,7 @@ export function resume(record: TransactionRecord, nowMs: number, attemptsMax?: n
   // One interruption is usually a restart. Several suggest that the step itself kills its process.
   const wasInterruptedAgain = record.isLeased && (record.interruptions ?? 0) > 1;
   if (wasInterruptedAgain && !isCancelling(record)) holdBack(record, nowMs, attemptsMax);
-  else proceed(record, nowMs);
+  else advanceSaga(record, nowMs);
 }
 
 function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | undefined): void {
@@ -104,7 +104,7 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
     releaseLeaseUntil(record, nowMs + jitterMs);
   } else if (isLimited && mayGiveUp(record, step)) {
     giveUp(record, step);
-    proceed(record, nowMs);
+    advanceSaga(record, nowMs);
   } else {
     step.error = `The coordinator stopped during ${interruptions} attempts in a row: fix that, then retry.`;
     record.failures = Math.max(record.failures, limits.stuckAfterFailures);
@@ -131,7 +131,7 @@ export function mayStillCommit({ decision, isCancelled, steps }: TransactionReco
 }
 
 /** Applies the outcome of the attempt at the current step. `pauseMs` replaces the default backoff. */
-export function settle(
+export function applyStepOutcome(
   record: TransactionRecord,
   outcome: StepOutcome,
   nowMs: number,
@@ -148,7 +148,7 @@ export function settle(
     delete record.cause;
     complete(record, step, { ...outcome, type: 'done' });
   } else if (outcome.type === 'abandoned') {
-    abandon(record, step);
+    abandonCompensation(record, step);
   } else if (outcome.type === 'wait') {
     step.untilMs = outcome.untilMs;
   } else if (outcome.type === 'done' || outcome.type === 'skipped') {
@@ -165,8 +165,8 @@ export function settle(
   }
 
   const hasFailed = record.failures > failuresBefore;
-  if (!hasFailed || isCancelling(record)) proceed(record, nowMs);
-  else if (pauseMs === undefined) backOff(record, nowMs);
+  if (!hasFailed || isCancelling(record)) advanceSaga(record, nowMs);
+  else if (pauseMs === undefined) backOffTransaction(record, nowMs);
   else releaseLeaseUntil(record, nowMs + pauseMs);
 }
 
@@ -193,7 +193,7 @@ function settleRefusal(
 /**
  * Stores a signal, also before its step is reached. Returns false if it is too late, or another came first.
  */
-export function signal(
+export function storeSagaSignal(
   record: TransactionRecord,
   step: StepRecord,
   payload: unknown,
@@ -210,8 +210,8 @@ export function signal(
 }
 
 /** Moves on to the next attempt, wait or end. */
-export function proceed(record: TransactionRecord, nowMs: number): void {
-  if (isCancelling(record)) abort(record, causeOfAbort(record, cancellation), 'cancelled');
+export function advanceSaga(record: TransactionRecord, nowMs: number): void {
+  if (isCancelling(record)) abort(record, causeOfAbort(record, cancellationFailure), 'cancelled');
   const step = currentStep(record);
   const { parent } = record;
   if (parent !== undefined) parent.request = requestBefore(step, record, parent);
@@ -220,7 +220,7 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
     lease(record, nowMs);
   } else if (step === undefined) {
     record.decision ??= 'commit';
-    finish(record, nowMs);
+    finishTransaction(record, nowMs);
   } else if (record.decision === 'abort') {
     step.state = 'compensating';
     step.compensationAttempts = (step.compensationAttempts ?? 0) + 1;
@@ -231,7 +231,7 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
     lease(record, nowMs);
   } else if (step.signal !== undefined || (step.untilMs !== null && nowMs >= step.untilMs)) {
     complete(record, step, { type: 'done', result: step.signal?.payload });
-    proceed(record, nowMs);
+    advanceSaga(record, nowMs);
   } else {
     step.state = 'waiting';
     record.failures = 0;
@@ -256,7 +256,7 @@ function requestBefore(
 }
 
 /** Gives up the compensation of a step. */
-export function abandon(record: TransactionRecord, step: StepRecord): void {
+export function abandonCompensation(record: TransactionRecord, step: StepRecord): void {
   const message = `The transaction has failed, and its step ${step.name} could not be compensated.`;
   record.cause = { code: 'unknown', message, step: step.name };
   record.failures = 0;
@@ -264,7 +264,7 @@ export function abandon(record: TransactionRecord, step: StepRecord): void {
   step.hasEffect = false;
 }
 
-/** Undoes the attempt that `proceed` has recorded, so that any coordinator can start the step at once. */
+/** Undoes the attempt that `advanceSaga` has recorded, so that any coordinator can start the step at once. */
 export function withdrawAttempt(record: TransactionRecord, nowMs: number): void {
   if (record.parent?.request !== undefined) return;
 

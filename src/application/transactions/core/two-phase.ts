@@ -5,17 +5,24 @@
  * queries the coordinator.
  */
 import { assert } from '../../../foundation/std/index.ts';
-import { backOff, cancellation, type Failure, finish, lease, type TransactionRecord } from './record.ts';
+import {
+  backOffTransaction,
+  cancellationFailure,
+  type Failure,
+  finishTransaction,
+  lease,
+  type TransactionRecord,
+} from './record.ts';
 
 /** The participants are prepared in order. `prepared` of them voted yes, and then the next one did not. */
-export interface Votes {
+export interface ParticipantVotes {
   readonly prepared: number;
   readonly failure?: Failure | undefined;
   /** The failure in detail, for operators. */
   readonly error?: string | undefined;
 }
 
-export function resume(record: TransactionRecord, nowMs: number): void {
+export function resumeTwoPhaseRecord(record: TransactionRecord, nowMs: number): void {
   if (record.isLeased && record.decision === undefined) {
     record.decision = 'abort';
     record.cause = { code: 'unavailable', message: 'The transaction was interrupted: try again.' };
@@ -23,9 +30,13 @@ export function resume(record: TransactionRecord, nowMs: number): void {
   lease(record, nowMs);
 }
 
-export function decide(record: TransactionRecord, votes: Votes, nowMs: number): void {
+export function decideFromVotes(record: TransactionRecord, votes: ParticipantVotes, nowMs: number): void {
   assert(record.decision === undefined, 'a transaction is decided once');
-  const { prepared, error, failure = record.isCancelled === true ? cancellation : undefined } = votes;
+  const {
+    prepared,
+    error,
+    failure = record.isCancelled === true ? cancellationFailure : undefined,
+  } = votes;
   for (const [index, step] of record.steps.entries()) {
     step.state = index < prepared ? 'prepared' : index === prepared ? 'failed' : 'skipped';
     if (index <= prepared) step.attempts = 1;
@@ -41,7 +52,7 @@ export const uninformedParticipants = ({ steps }: TransactionRecord): string[] =
   steps.filter(({ state }) => state !== 'committed' && state !== 'skipped').map(({ name }) => name);
 
 /** `errors` has the participants that did not acknowledge the decision. */
-export function acknowledge(
+export function recordAcknowledgements(
   record: TransactionRecord,
   errors: ReadonlyMap<string, string>,
   nowMs: number,
@@ -58,9 +69,9 @@ export function acknowledge(
     else step.error = error;
   }
   if (record.decision === 'abort' || errors.size === 0) {
-    finish(record, nowMs);
+    finishTransaction(record, nowMs);
     return;
   }
   record.failures += 1;
-  backOff(record, nowMs);
+  backOffTransaction(record, nowMs);
 }

@@ -51,7 +51,7 @@ class Locked extends HoldfastError {
  * A commit is decided only after every participant has stored its locks, and they are removed only after the
  * change is applied. So a read that first finds no lock sees every change that any client has already seen.
  */
-export class Locks implements Guard {
+export class ParticipantLocks implements Guard {
   readonly #database: Database<AnyTables>;
   readonly #plain: Kysely<AnyTables>;
   /** A replica read sees every lock that was committed before it began, and spares the primary. */

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { Poller } from '../../background/index.ts';
+import { BackgroundPoller } from '../../background/index.ts';
 import {
   addEndpoints,
   checkClaim,
@@ -12,10 +12,10 @@ import {
 import { limits } from '../limits.ts';
 import { participantMigrations, tablePrefix } from '../schema.ts';
 import { recoveryPollOptions } from '../timing.ts';
-import { LockRelease, parse, paths, StepRequest } from '../wire.ts';
+import { LockRelease, parseWireValue, StepRequest, transactionPaths } from '../wire.ts';
 import type { Action } from './action.ts';
-import { type Guard, Locks } from './locks.ts';
-import { Participant } from './participant.ts';
+import { type Guard, ParticipantLocks } from './locks.ts';
+import { TransactionParticipant } from './participant.ts';
 
 /**
  * Lets coordinators run these actions, by name, on the service's database. Call it once, in `http`. Returns
@@ -45,11 +45,15 @@ export async function prepareParticipant(
   const { name, database, host } = context;
   const prefix = tablePrefix(name);
   await database.migrate(`${name}/participant`, participantMigrations(prefix));
-  const locks = new Locks(database, host.clock, `${prefix}_locks`);
+  const locks = new ParticipantLocks(database, host.clock, `${prefix}_locks`);
   return { guard: locks, serve: (actions) => serve(context, locks, actions) };
 }
 
-function serve(context: ServiceContext, locks: Locks, actions: Record<string, Action>): ServedParticipant {
+function serve(
+  context: ServiceContext,
+  locks: ParticipantLocks,
+  actions: Record<string, Action>,
+): ServedParticipant {
   const { name, meter } = context;
   const byName = new Map(Object.entries(actions));
   for (const [action, { run, commit, input }] of byName) {
@@ -61,16 +65,16 @@ function serve(context: ServiceContext, locks: Locks, actions: Record<string, Ac
     throw new HoldfastError('invalid_argument', `The action ${action} needs a run or a commit function.`);
   }
 
-  const participant = new Participant(context, byName, locks, `${tablePrefix(name)}_steps`);
+  const participant = new TransactionParticipant(context, byName, locks, `${tablePrefix(name)}_steps`);
   let lockAgeMs = 0;
-  const poller = new Poller(context, recoveryPollOptions(limits.inquiryMs), async () => {
+  const poller = new BackgroundPoller(context, recoveryPollOptions(limits.inquiryMs), async () => {
     lockAgeMs = await locks.oldestAgeMs();
     if (await participant.inquire()) poller.within(0);
   });
 
   // Cleaning up has its own poller, so that a backlog of old records does not delay the queries that release
   // locks.
-  const cleanup = new Poller(context, recoveryPollOptions(limits.maintenanceMs), async () => {
+  const cleanup = new BackgroundPoller(context, recoveryPollOptions(limits.maintenanceMs), async () => {
     if (await participant.forget()) cleanup.within(0);
   });
   for (const each of [poller, cleanup]) each.within(0);
@@ -83,18 +87,18 @@ function serve(context: ServiceContext, locks: Locks, actions: Record<string, Ac
 
   const coordinators = { names: context.allowed?.actions, option: 'allow.actions' };
   const step = (request: EndpointRequest): Promise<unknown> => {
-    const parsed = parse(StepRequest, request.body);
+    const parsed = parseWireValue(StepRequest, request.body);
     checkClaim(request, parsed.coordinator);
     return participant.handle(parsed);
   };
 
   return {
     endpoints: [
-      internalEndpoint('GET', paths.locks, () => locks.list()),
-      internalEndpoint('POST', `${paths.locks}/:id/release`, ({ params: { id = '' }, body }) =>
-        participant.release(id, parse(LockRelease, body)),
+      internalEndpoint('GET', transactionPaths.locks, () => locks.list()),
+      internalEndpoint('POST', `${transactionPaths.locks}/:id/release`, ({ params: { id = '' }, body }) =>
+        participant.release(id, parseWireValue(LockRelease, body)),
       ),
-      internalEndpoint('POST', paths.participant, step, coordinators),
+      internalEndpoint('POST', transactionPaths.participant, step, coordinators),
     ],
     async close() {
       for (const each of [poller, cleanup]) each.close();

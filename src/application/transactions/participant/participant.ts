@@ -8,7 +8,7 @@ import {
 } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { type ParticipationState, participantActionFor } from '../core/participation.ts';
-import type { Failure, Resolution } from '../core/record.ts';
+import type { Failure, OperatorResolution } from '../core/record.ts';
 import { errorText, refusalFromError, usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { type StoredResult, storableResult, toStorableValue } from '../values.ts';
@@ -16,13 +16,13 @@ import {
   type HeldLocks,
   type InquiryResponse,
   type LockRelease,
-  paths,
-  post,
+  postInternalRequest,
   type StepRequest,
   type StepResponse,
+  transactionPaths,
 } from '../wire.ts';
 import type { Action } from './action.ts';
-import type { Locks } from './locks.ts';
+import type { ParticipantLocks } from './locks.ts';
 
 /** The record of one step of one transaction. */
 interface Participation
@@ -32,7 +32,7 @@ interface Participation
   readonly wasApplied?: boolean | undefined;
   readonly result?: unknown;
   readonly lost?: StoredResult['lost'];
-  readonly resolution?: Resolution | undefined;
+  readonly resolution?: OperatorResolution | undefined;
   readonly failure?: Failure | undefined;
 }
 
@@ -45,14 +45,19 @@ const unchanged = (records: readonly Participation[]) => (row: ExpressionBuilder
   row.or(records.map(({ id, step, state }) => row.and({ id, step, state })));
 
 /** Applies each request of a coordinator once, and queries coordinators about unresolved steps. */
-export class Participant {
+export class TransactionParticipant {
   readonly #context: ServiceContext;
   readonly #plain: Kysely<AnyTables>;
   readonly #actions: ReadonlyMap<string, Action>;
-  readonly #locks: Locks;
+  readonly #locks: ParticipantLocks;
   readonly #table: string;
 
-  constructor(context: ServiceContext, actions: ReadonlyMap<string, Action>, locks: Locks, table: string) {
+  constructor(
+    context: ServiceContext,
+    actions: ReadonlyMap<string, Action>,
+    locks: ParticipantLocks,
+    table: string,
+  ) {
     this.#context = context;
     this.#plain = bookkeeping(context.database);
     this.#actions = actions;
@@ -173,7 +178,7 @@ export class Participant {
     }
 
     const action = skipHandler ? 'skip' : outcome;
-    const resolution: Resolution = { action, step, reason, atMs: this.#nowMs() };
+    const resolution: OperatorResolution = { action, step, reason, atMs: this.#nowMs() };
     if (record !== undefined && !skipHandler) {
       const response = await this.handle({ ...record, phase: outcome, mayRefuse: false });
       if (response.type === 'failed') {
@@ -238,7 +243,11 @@ export class Participant {
   #query(records: readonly Participation[]): Promise<InquiryResponse> {
     const { coordinator, log } = records[0] as Participation;
     const json = { log, ids: records.map(({ id }) => id) };
-    return post(this.#context, coordinator, { path: paths.inquiry, json, timeoutMs: limits.inquiryMs });
+    return postInternalRequest(this.#context, coordinator, {
+      path: transactionPaths.inquiry,
+      json,
+      timeoutMs: limits.inquiryMs,
+    });
   }
 
   async #find(from: Kysely<AnyTables>, id: string, step: string): Promise<Participation | undefined> {

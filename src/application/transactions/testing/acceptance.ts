@@ -4,10 +4,10 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { sql } from '../../../storage/database/index.ts';
 import type { TestPlace } from '../../../storage/database/testing/index.ts';
 import { defineSaga, defineTwoPhaseCommit } from '../index.ts';
-import { paths } from '../wire.ts';
-import { openStage } from './stage.ts';
+import { transactionPaths } from '../wire.ts';
+import { openTransactionFixture } from './stage.ts';
 
-export const poll = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
+export const pollExpectation = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
 export const table = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
 export const note =
   (name, text) =>
@@ -15,7 +15,7 @@ export const note =
     void (await tx.insertInto(name).values({ text }).execute());
 export const notes = async ({ database }, name) =>
   (await database.selectFrom(name).select('text').orderBy('id').execute()).map(({ text }) => text);
-export const refuse = () => {
+export const throwRefusal = () => {
   throw new HoldfastError('already_exists', 'No.');
 };
 const id = 'a'.repeat(32);
@@ -27,7 +27,7 @@ export const request = (phase, more) => ({
 /** Tests sagas on a database engine. */
 export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
   it('runs steps of each kind, and compensates them in reverse order after a refusal', async () => {
-    const start = await openStage(newPlace, ['shop', 'bank']);
+    const start = await openTransactionFixture(newPlace, ['shop', 'bank']);
     const x = {
       run: async (given) => (await note('t', 'pay')(given)) ?? 'receipt',
       compensate: note('t', 'refund'),
@@ -36,10 +36,10 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     const saga = defineSaga('order', z.boolean())
       .local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') })
       .remote('x', { service: 'bank' })
-      .step('never', { when: () => false, run: refuse, compensate: refuse })
+      .step('never', { when: () => false, run: throwRefusal, compensate: throwRefusal })
       .local('ship', {
         run: async (given) =>
-          (await note('t', 'ship')(given)) ?? (given.input ? given.results.x : refuse()),
+          (await note('t', 'ship')(given)) ?? (given.input ? given.results.x : throwRefusal()),
       });
     const shop = await start('shop', { transactions: { saga } });
     expect(await shop.saga.run(true)).toEqual({ x: 'receipt', ship: 'receipt' });
@@ -49,13 +49,13 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
   });
 
   it('compensates a step whose outcome is unknown, and retries a refusal after the pivot', async () => {
-    const start = await openStage(newPlace, ['shop']);
+    const start = await openTransactionFixture(newPlace, ['shop']);
     const seen = [];
     const hang = { run: () => new Promise(() => {}), compensate: ({ cause }) => seen.push(cause.code) };
     const unknown = defineSaga('unknown').step('pay', { ...hang, timeoutMs: 10, attemptsMax: 2 });
     const pivot = defineSaga('pivot')
       .step('a', { run: () => 1, pivot: true })
-      .step('b', { run: () => (seen.push('b') < 4 ? refuse() : 2), attemptsMax: 1 });
+      .step('b', { run: () => (seen.push('b') < 4 ? throwRefusal() : 2), attemptsMax: 1 });
     const shop = await start('shop', { transactions: { unknown, pivot } });
     await expect(shop.unknown.run()).rejects.toMatchObject({ code: 'unavailable', step: 'pay' });
     const started = await shop.pivot.start();
@@ -65,10 +65,10 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
   });
 
   it('across two instances, deduplicates sagas by key and lets one of 200 book a single slot', async () => {
-    const start = await openStage(newPlace, ['shop']);
+    const start = await openTransactionFixture(newPlace, ['shop']);
     const run = async (given) =>
       (await given.tx.selectFrom('t').select('id').executeTakeFirst())
-        ? refuse()
+        ? throwRefusal()
         : note('t', 'taken')(given);
     const parts = {
       migrations: table('t'),
@@ -84,7 +84,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
   });
 
   it('waitFor accepts an early signal, times out or is cancelled, and a start joins `tx`', async () => {
-    const start = await openStage(newPlace, ['shop']);
+    const start = await openTransactionFixture(newPlace, ['shop']);
     const saga = defineSaga('ask')
       .local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') })
       .waitFor('reply', { timeoutMs: ({ input }) => input, payload: z.string() });
@@ -99,7 +99,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     expect(await shop.saga.run(20)).toEqual({});
     const failing = shop.database
       .transaction()
-      .execute(async (tx) => refuse(await shop.saga.start(0, { tx })));
+      .execute(async (tx) => throwRefusal(await shop.saga.start(0, { tx })));
     await expect(failing).rejects.toThrow('No.');
     const waiting = await shop.saga.start(1e9);
     await shop.saga.wait(waiting, { until: 'hold' });
@@ -107,11 +107,11 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     expect(await shop.saga.cancel(waiting)).toBe(true);
     await expect(shop.saga.wait(waiting)).rejects.toThrow(/cancelled/);
     expect(await notes(shop, 't')).toEqual(['hold', 'hold', 'hold', 'free']);
-    expect(await (await shop.send(paths.transactions)).json()).toHaveLength(3);
+    expect(await (await shop.send(transactionPaths.transactions)).json()).toHaveLength(3);
   });
 
   it('keeps a sleeping saga and its steps across a deployment for 30 days, then removes it', async () => {
-    const start = await openStage(newPlace, ['shop']);
+    const start = await openTransactionFixture(newPlace, ['shop']);
     const dayMs = 86_400_000;
     const first = defineSaga('later').sleep('month', 30 * dayMs);
     const end = { run: note('t', 'end') };
@@ -120,7 +120,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
       transactions: { saga: first.local('end', end) },
     });
     const started = await old.saga.start();
-    await poll(() => old.saga.status(started)).toMatchObject({ state: 'waiting' });
+    await pollExpectation(() => old.saga.status(started)).toMatchObject({ state: 'waiting' });
     await old.stop();
     const saga = first.local('added', { run: note('t', 'added') }).local('end', end);
     const parts = { migrations: table('t'), transactions: { saga }, isFurther: true };
@@ -130,18 +130,18 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     await due.saga.wait(started);
     expect(await notes(due, 't')).toEqual(['end']);
     await start('shop', { ...parts, aheadMs: 38 * dayMs });
-    await poll(() => due.saga.status(started).catch(({ code }) => code)).toBe('not_found');
+    await pollExpectation(() => due.saga.status(started).catch(({ code }) => code)).toBe('not_found');
   });
 }
 
 /** Tests participants and two-phase commit on a database engine. */
 export function participantAcceptance(newPlace: () => Promise<TestPlace>): void {
   it('deduplicates, refuses an action after its compensation, and requires the cluster key', async () => {
-    const start = await openStage(newPlace, ['bank']);
+    const start = await openTransactionFixture(newPlace, ['bank']);
     const x = { run: note('t', 'run'), compensate: note('t', 'undo') };
     const bank = await start('bank', { migrations: table('t'), actions: { x } });
     const send = async (phase, more) =>
-      (await (await bank.send(paths.participant, request(phase, more))).json()).type;
+      (await (await bank.send(transactionPaths.participant, request(phase, more))).json()).type;
     for (const phase of ['run', 'compensate']) {
       expect(await Promise.all([1, 2, 3, 4].map(() => send(phase)))).toEqual(Array(4).fill('done'));
     }
@@ -149,23 +149,23 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
     expect(await send('run', { step: 'y' })).toBe('refused');
     expect(await send('commit', { step: 'z' })).toBe('failed');
     expect(await notes(bank, 't')).toEqual(['run', 'undo']);
-    expect((await bank.send(paths.participant, request('run'), 'wrong')).status).toBe(401);
-    expect((await bank.send(paths.participant, { id: 1 })).status).toBe(400);
+    expect((await bank.send(transactionPaths.participant, request('run'), 'wrong')).status).toBe(401);
+    expect((await bank.send(transactionPaths.participant, { id: 1 })).status).toBe(400);
   });
 
   it('commits everywhere or nowhere, and guarded reads and writes wait for the outcome', async () => {
-    const start = await openStage(newPlace, ['shop', 'a', 'b']);
+    const start = await openTransactionFixture(newPlace, ['shop', 'a', 'b']);
     const keys = () => ['k'];
     const gate = Promise.withResolvers();
     const commit = { keys, commit: note('t', 'a'), after: () => gate.promise };
     const a = await start('a', { migrations: table('t'), actions: { both: commit } });
-    const prepare = ({ input }) => input || refuse();
+    const prepare = ({ input }) => input || throwRefusal();
     const b = await start('b', { actions: { both: { keys, prepare, commit: note('t', 'b') } } });
     const both = defineTwoPhaseCommit('both', { participants: ['a', 'b'] });
     const shop = await start('shop', { transactions: { both } });
     await expect(shop.both.run(false)).rejects.toMatchObject({ code: 'already_exists', step: 'b' });
     const running = shop.both.run(true);
-    await poll(() => notes(a, 't')).toHaveLength(2);
+    await pollExpectation(() => notes(a, 't')).toHaveLength(2);
     const order = [];
     const waiting = [
       a.guard.wait(['k']),
@@ -184,7 +184,7 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
   });
 
   it('presumes abort only if the coordinator log that began the transaction has no record', async () => {
-    const start = await openStage(newPlace, ['shop', 'a']);
+    const start = await openTransactionFixture(newPlace, ['shop', 'a']);
     const a = await start('a', { actions: { x: { keys: (key) => [key], commit() {} } } });
     const shop = await start('shop', {
       transactions: { x: defineTwoPhaseCommit('x', { participants: ['a'] }) },
@@ -193,8 +193,8 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
       .selectFrom('holdfast_shop_log_identity')
       .selectAll()
       .executeTakeFirst();
-    await a.send(paths.participant, request('prepare', { step: 'foreign', input: 'foreign' }));
-    await a.send(paths.participant, request('prepare', { log, input: 'own' }));
+    await a.send(transactionPaths.participant, request('prepare', { step: 'foreign', input: 'foreign' }));
+    await a.send(transactionPaths.participant, request('prepare', { log, input: 'own' }));
     await a.guard.wait(['own']);
     expect(await a.database.selectFrom('holdfast_a_locks').select('key').execute()).toEqual([
       { key: 'foreign' },

@@ -7,7 +7,7 @@ import { defineService, type ServiceContext, startService } from '../../service/
 import { freePort } from '../../service/testing/index.ts';
 import { type Action, openCoordinator, openParticipant, type TransactionDefinitions } from '../index.ts';
 
-export interface Parts {
+export interface TransactionFixtureParts {
   readonly migrations?: Migrations;
   readonly actions?: Record<string, Action>;
   readonly transactions?: TransactionDefinitions;
@@ -18,7 +18,7 @@ export interface Parts {
 }
 
 /** Real services on one database, which find each other at fixed ports. */
-export async function openStage(newPlace: () => Promise<TestPlace>, names: readonly string[]) {
+export async function openTransactionFixture(newPlace: () => Promise<TestPlace>, names: readonly string[]) {
   const place = await newPlace();
   onTestFinished(() => place.remove());
   const ports = new Map<string, number>();
@@ -28,7 +28,7 @@ export async function openStage(newPlace: () => Promise<TestPlace>, names: reado
   );
   const env = { ...place.env, HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent', CLUSTER_KEY: 'test-key' };
 
-  return async function start(name: string, parts: Parts) {
+  return async function start(name: string, parts: TransactionFixtureParts) {
     const { migrations = [], actions, transactions, aheadMs = 0, isFurther } = parts;
     const opened = {};
     const warnings: unknown[] = [];

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { ActionRequest, ProcessAction } from '../../../operations/control/index.ts';
+import type { ControlActionRequest, ProcessAction } from '../../../operations/control/index.ts';
 import type { DockerCompose } from '../../compose/docker.ts';
 import { limits } from '../limits.ts';
 import type { DrillControl, DrilledProcess } from '../target.ts';
@@ -45,7 +45,7 @@ export function composeControl(compose: DockerCompose, rows: readonly DrilledPro
     }
   };
 
-  const act = async ({ action, names }: ActionRequest) => {
+  const act = async ({ action, names }: ControlActionRequest) => {
     const instances = rows
       .filter(({ service, instance }) => names.includes(service) || names.includes(instance))
       .map(({ instance }) => instance);

@@ -4,7 +4,7 @@ import { describeError, HoldfastError, must } from '../../../foundation/std/inde
 import { planDeployment } from '../../../operations/deploy/index.ts';
 import type { Clients, DrillContext, Topology } from '../../../operations/topology/index.ts';
 import { deploymentFromEnvironment } from '../../commands/cluster.ts';
-import type { Invocation } from '../../invocation.ts';
+import type { CommandInvocation } from '../../invocation.ts';
 import { drillableSystems } from '../plan.ts';
 import {
   type DrillClientsCall,
@@ -19,7 +19,7 @@ const stale = (what: string): HoldfastError =>
 
 /** The container's side of a drill: runs clients as the host directs, until standard input ends. */
 export async function serveDrillClients(
-  { environment, out, err }: Invocation,
+  { environment, out, err }: CommandInvocation,
   topology: Topology,
 ): Promise<void> {
   if (environment[drillClientsVariable] !== drillProtocolVersion)

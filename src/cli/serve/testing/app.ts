@@ -1,4 +1,4 @@
-import { type Cli, startMs, TestFolder } from '../../testing/harness.ts';
+import { type CliProcess, startTimeoutMs, TestFolder } from '../../testing/harness.ts';
 
 const fileOf = (name: string): string => new URL(`./${name}.ts`, import.meta.url).href;
 
@@ -22,8 +22,8 @@ export function appFolder(rest?: string): TestFolder {
   return folder;
 }
 
-export interface Copy {
-  readonly cli: Cli;
+export interface ServeProcessCopy {
+  readonly cli: CliProcess;
   readonly url: string;
 }
 
@@ -31,15 +31,15 @@ export async function startCopy(
   folder: TestFolder,
   env: Readonly<Record<string, string>> = {},
   only: readonly string[] = [],
-): Promise<Copy> {
+): Promise<ServeProcessCopy> {
   const cli = folder.start(['serve', ...only], { HOST: '127.0.0.1', ...env });
   const listening = /listening port=\d+ address=(\S+)/;
-  await cli.sees(listening, startMs);
+  await cli.sees(listening, startTimeoutMs);
   return { cli, url: listening.exec(cli.out)?.[1] as string };
 }
 
 /** Returns the status and the body, parsed if it is JSON. */
-export async function send(url: string, init: RequestInit & { json?: unknown } = {}) {
+export async function sendTestRequest(url: string, init: RequestInit & { json?: unknown } = {}) {
   const body = init.json === undefined ? {} : { method: 'POST', body: JSON.stringify(init.json) };
   const response = await fetch(url, { ...body, ...init });
   const text = await response.text();
@@ -47,4 +47,4 @@ export async function send(url: string, init: RequestInit & { json?: unknown } =
   return { status: response.status, body: isJson ? JSON.parse(text) : text };
 }
 
-export const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
+export const withBearerToken = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });

@@ -7,10 +7,10 @@ export const Note = z.object({ id: z.string(), tags: z.array(z.string()) });
 const Id = Note.pick({ id: true });
 const Observed = z.object({ leftMs: z.number(), traceId: z.string(), user: z.string().nullable() });
 
-export const Stored = defineEvent('store.stored', Id, (note) => note.id);
-export const Remind = defineJob('remind', Id);
+export const NoteStoredEvent = defineEvent('store.stored', Id, (note) => note.id);
+export const RemindJob = defineJob('remind', Id);
 
-export const Store = defineApi('store', {
+export const StoreApi = defineApi('store', {
   keep: { input: Note, output: Note },
   kept: { output: Note },
   put: { input: Id, idempotencyKey: (note) => note.id, errors: { refused: z.object({ why: z.string() }) } },
@@ -21,7 +21,7 @@ export const Store = defineApi('store', {
   mine: { http: 'GET /store/mine', auth: 'required', output: z.string() },
 });
 
-export const Desk = defineApi('desk', {
+export const DeskApi = defineApi('desk', {
   mutate: { http: 'POST /mutate', output: z.object({ sent: Note, received: Note, kept: Note }) },
   submit: { http: 'POST /notes', input: Id, errors: { refused: z.object({ why: z.string() }) } },
   seen: { http: 'GET /seen', output: z.array(z.string()) },

@@ -2,18 +2,18 @@ import { createHash } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { implement } from '../../../application/api/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { Desk, Remind, Store, Stored } from './contracts.ts';
+import { DeskApi, NoteStoredEvent, RemindJob, StoreApi } from './contracts.ts';
 
-export default implement(Desk, {
-  uses: { store: Store },
+export default implement(DeskApi, {
+  uses: { store: StoreApi },
   // The store has a table of the same name, with other columns.
   database: { migrations: ['CREATE TABLE notes (text TEXT NOT NULL)'] },
   consumers: {
-    reminders: { on: Stored, handle: ({ payload }, { tx }) => tx.enqueue(Remind, payload) },
+    reminders: { on: NoteStoredEvent, handle: ({ payload }, { tx }) => tx.enqueue(RemindJob, payload) },
   },
   jobs: {
     remind: {
-      on: Remind,
+      on: RemindJob,
       handle: ({ payload }, { tx }) => tx.insertInto('notes').values({ text: payload.id }).execute(),
     },
   },

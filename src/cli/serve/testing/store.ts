@@ -1,13 +1,13 @@
 import { setTimeout } from 'node:timers/promises';
 import { implement } from '../../../application/api/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { Store, Stored } from './contracts.ts';
+import { NoteStoredEvent, StoreApi } from './contracts.ts';
 
 let kept = { id: '', tags: [] as string[] };
 
-export default implement(Store, {
+export default implement(StoreApi, {
   database: { migrations: ['CREATE TABLE notes (id TEXT PRIMARY KEY)'] },
-  publishes: [Stored],
+  publishes: [NoteStoredEvent],
   handlers: {
     // This handler mutates its input at once, and mutates its output after it has responded.
     keep(note) {
@@ -21,7 +21,7 @@ export default implement(Store, {
     async put({ id }, { tx, fail }) {
       if (id === 'bad') throw fail('refused', { why: 'It is bad.' });
       await tx.insertInto('notes').values({ id }).execute();
-      await tx.publish(Stored, { id });
+      await tx.publish(NoteStoredEvent, { id });
     },
     observe(_, { host, user }) {
       const { deadlineMs = 0, traceId = '' } = currentContext() ?? {};

@@ -1,5 +1,5 @@
 import type {
-  ActionResult,
+  ControlActionResult,
   ProcessAction,
   ProcessRow,
   ProcessState,
@@ -51,7 +51,9 @@ function unlistedText(rows: readonly ProcessRow[], meant: readonly ProcessRow[])
 }
 
 /** Explains why the registry is unavailable, and the remedy. Returns undefined if it should be available. */
-export function registryOutageOf(registry: ProcessState): Pick<ActionResult, 'text' | 'undo'> | undefined {
+export function registryOutageOf(
+  registry: ProcessState,
+): Pick<ControlActionResult, 'text' | 'undo'> | undefined {
   if (registry === 'paused')
     return { text: 'the registry is paused.', undo: 'npx holdfast resume registry' };
   if (registry === 'stopped' || registry === 'draining')

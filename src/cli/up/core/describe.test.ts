@@ -4,9 +4,9 @@ import {
   actionRefusal,
   exitText,
   formatDuration,
-  problemText,
-  reportText,
+  processProblemText,
   slowStartText,
+  supervisorReportText,
 } from './describe.ts';
 import type { ProcessExit, SupervisorReport, SupervisorView } from './supervisor.ts';
 
@@ -54,7 +54,7 @@ describe('process status messages', () => {
     [view('ready', { lastExit: crash, failures: 1 }), 'Error: boom', undefined],
     [view('starting', { lastExit: { ...crash, asked: true } }), 'Error: boom', undefined],
   ])('describes the problem of a process in the state %j', (given, reason, expected) => {
-    expect(problemText(given, reason)).toBe(expected);
+    expect(processProblemText(given, reason)).toBe(expected);
   });
 
   it.each<[SupervisorReport, string]>([
@@ -76,7 +76,7 @@ describe('process status messages', () => {
     [{ kind: 'ended', exit: { ...crash, asked: true }, againInMs: 0 }, 'a-1 has stopped and starts again.'],
     [{ kind: 'drain-timeout', afterMs: 12_000 }, 'a-1 did not stop within 12 s: it is killed.'],
   ])('describes the supervisor report %j', (report, expected) => {
-    expect(reportText('a-1', report, 'Error: boom')).toBe(expected);
+    expect(supervisorReportText('a-1', report, 'Error: boom')).toBe(expected);
   });
 
   it('allows or refuses each action according to the process state', () => {

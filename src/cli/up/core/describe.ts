@@ -1,8 +1,8 @@
 import type {
-  ActionResult,
-  DownResponse,
+  ControlActionResult,
   ProcessAction,
   ProcessRow,
+  ShutdownResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { plural } from '../../terminal/text.ts';
@@ -16,7 +16,7 @@ export function exitText({ code, signal }: ProcessExit): string {
 }
 
 /** Explains why a process is down or unhealthy. Returns undefined if it is healthy. */
-export function problemText(view: SupervisorView, reason: string | undefined): string | undefined {
+export function processProblemText(view: SupervisorView, reason: string | undefined): string | undefined {
   const { state, failures, lastExit } = view;
   if (lastExit === undefined || failures === 0) return undefined;
   if (['ready', 'ejected', 'paused', 'stopped'].includes(state)) return undefined;
@@ -25,7 +25,7 @@ export function problemText(view: SupervisorView, reason: string | undefined): s
 }
 
 /** Appends the undo command for a terminal, where the console would show a button. */
-export function withUndoCommand({ text, undo }: Pick<ActionResult, 'text' | 'undo'>): string {
+export function withUndoCommand({ text, undo }: Pick<ControlActionResult, 'text' | 'undo'>): string {
   return undo === undefined ? text : `${text} Undo it with: ${undo}`;
 }
 
@@ -34,11 +34,16 @@ export function actionRefusal(
   instance: string,
   action: ProcessAction,
   view: SupervisorView,
-): ActionResult | undefined {
+): ControlActionResult | undefined {
   const { state, pid } = view;
   const alive = pid !== undefined;
-  const already = (text: string): ActionResult => ({ instance, ok: true, text });
-  const impossible = (text: string, undo?: string): ActionResult => ({ instance, ok: false, text, undo });
+  const already = (text: string): ControlActionResult => ({ instance, ok: true, text });
+  const impossible = (text: string, undo?: string): ControlActionResult => ({
+    instance,
+    ok: false,
+    text,
+    undo,
+  });
   switch (action) {
     case 'stop':
       return state === 'stopped' ? already(`${instance} is stopped already.`) : undefined;
@@ -71,7 +76,11 @@ export function actionRefusal(
 }
 
 /** Returns the log line of `up` for a change in a process's state. */
-export function reportText(instance: string, report: SupervisorReport, reason: string | undefined): string {
+export function supervisorReportText(
+  instance: string,
+  report: SupervisorReport,
+  reason: string | undefined,
+): string {
   switch (report.kind) {
     case 'ready': {
       const again = report.restarts > 0 ? ' again' : '';
@@ -112,7 +121,7 @@ export function slowStartText(
   return `${readyText(rows, tookMs)}. Still starting: ${named.join(', ')}${more}. Wait, or see why: ${logs}`;
 }
 
-export const stoppedText = ({ stopped, tookMs }: DownResponse): string =>
+export const stoppedText = ({ stopped, tookMs }: ShutdownResponse): string =>
   `Stopped ${plural(stopped, 'process', 'processes')} in ${formatDuration(tookMs)}.`;
 
 /** `0.9 s`, `12 s`, `40 ms`. */

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { unreachable } from '../../../foundation/std/index.ts';
-import type { ActionResult, ProcessAction } from '../../../operations/control/index.ts';
+import type { ControlActionResult, ProcessAction } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { registryOutageOf } from '../core/action-warnings.ts';
-import { actionRefusal, exitText, problemText } from '../core/describe.ts';
+import { actionRefusal, exitText, processProblemText } from '../core/describe.ts';
 import type { EjectionAction } from './ejector.ts';
 import type { SupervisedProcess } from './member.ts';
 
@@ -16,9 +16,9 @@ export async function applyActionToAll(
   members: readonly SupervisedProcess[],
   action: Exclude<ProcessAction, EjectionAction>,
   registry: SupervisedProcess | undefined,
-): Promise<readonly ActionResult[]> {
+): Promise<readonly ControlActionResult[]> {
   if (action !== 'restart') return Promise.all(members.map((member) => act(member, action, registry)));
-  const results: ActionResult[] = [];
+  const results: ControlActionResult[] = [];
   for (const [index, member] of members.entries()) {
     const { instance, service } = member.spec;
     const failed = results.find(({ ok }) => !ok);
@@ -41,12 +41,12 @@ async function act(
   member: SupervisedProcess,
   action: Exclude<ProcessAction, EjectionAction>,
   registry: SupervisedProcess | undefined,
-): Promise<ActionResult> {
+): Promise<ControlActionResult> {
   const { instance } = member.spec;
   const before = member.view;
   const refused = actionRefusal(instance, action, before);
   if (refused !== undefined) return refused;
-  const done = (text: string, undo?: string): ActionResult => ({ instance, ok: true, text, undo });
+  const done = (text: string, undo?: string): ControlActionResult => ({ instance, ok: true, text, undo });
   member.send(action);
   switch (action) {
     case 'stop': {
@@ -78,7 +78,7 @@ async function started(
   verb: string,
   pidBefore: number | undefined,
   registry: SupervisedProcess | undefined,
-): Promise<ActionResult> {
+): Promise<ControlActionResult> {
   const { instance } = member.spec;
   // The previous incarnation may still be draining. Its exit is not the result of this action.
   await member.until(({ pid }) => pid !== pidBefore && pid !== undefined, stopMaxMs);
@@ -98,10 +98,10 @@ async function started(
 }
 
 /** The result for a process that reached another state than the requested one. */
-function interrupted(member: SupervisedProcess): ActionResult {
+function interrupted(member: SupervisedProcess): ControlActionResult {
   const { view, reason } = member;
   const { instance } = member.spec;
-  const problem = problemText(view, reason) ?? (view.lastExit && exitText(view.lastExit));
+  const problem = processProblemText(view, reason) ?? (view.lastExit && exitText(view.lastExit));
   const late = `is not ready after ${limits.readyWaitMaxMs / 1000} s (pid ${view.pid})`;
   const text =
     view.state === 'starting'

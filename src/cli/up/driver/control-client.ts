@@ -1,10 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
-  type ActionRequest,
-  type ActionResponse,
+  type ControlActionRequest,
+  type ControlActionResponse,
   controlPaths,
-  type DownResponse,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
@@ -13,19 +12,20 @@ import {
   openResponse,
   type ProcessList,
   requestJson,
+  type ShutdownResponse,
   type StopResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { useClusterCertificate } from '../network.ts';
 import { clusterKeyFile, readClusterKey } from './data-folder.ts';
-import { isAlive, type RunRecord, readRunFile } from './run-file.ts';
+import { isSupervisorAlive, type RunRecord, readRunFile } from './run-file.ts';
 
 /** The client of a running `up`. */
 export interface ControlClient {
   readonly record: RunRecord;
   list(): Promise<ProcessList>;
-  act(request: ActionRequest): Promise<ActionResponse>;
-  down(): Promise<DownResponse>;
+  act(request: ControlActionRequest): Promise<ControlActionResponse>;
+  down(): Promise<ShutdownResponse>;
   readonly drills: DrillClient;
 }
 
@@ -38,7 +38,7 @@ export interface DrillClient {
   hold(request: DrillRequest): Promise<AbortSignal>;
   tell(event: DrillEvent): Promise<unknown>;
   /** Applies an action, as `holdfast kill` and similar commands do. It is rejected once the drill is over. */
-  act(request: ActionRequest): Promise<ActionResponse>;
+  act(request: ControlActionRequest): Promise<ControlActionResponse>;
   /** Replaces all active faults with this plan. */
   impose(plan: FaultPlan): Promise<unknown>;
   /** Removes every fault that a drill may have injected. */
@@ -70,7 +70,7 @@ export async function findRunningSupervisor(folder: string): Promise<SupervisorL
       if (waitedMs > limits.recordHealMaxMs) return found;
     } else {
       const { record } = found;
-      if (!isAlive(record)) return { kind: 'dead', record };
+      if (!isSupervisorAlive(record)) return { kind: 'dead', record };
       if (record.port !== undefined) return connectAt(folder, record, record.port);
       // `up` has claimed the folder, but is not listening yet.
       if (waitedMs > limits.claimSettleMaxMs) return { kind: 'silent', record };
@@ -103,7 +103,7 @@ const startWaitMs =
  * Returns the timeout of an action. A restart gets longer, because it handles the instances one at a time,
  * while all other actions run concurrently.
  */
-const actWaitMs = ({ action }: ActionRequest): number =>
+const actWaitMs = ({ action }: ControlActionRequest): number =>
   action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlTimeoutMs;
 /** The timeout of `down` allows for three consecutive drains. */
 const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;

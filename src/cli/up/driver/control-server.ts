@@ -4,15 +4,15 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from 'node:net';
 import { HoldfastError, jsonOrUndefined, keyHeader } from '../../../foundation/std/index.ts';
 import {
-  type ActionRequest,
-  type ActionResponse,
+  type ControlActionRequest,
+  type ControlActionResponse,
   controlPaths,
-  type DownResponse,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
   type ProcessList,
   processActions,
+  type ShutdownResponse,
   type SystemList,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
@@ -21,9 +21,9 @@ import type { DrillCoordinator } from './drills.ts';
 /** The operations that a running `up` offers to other commands. */
 export interface ControlOperations {
   list(): ProcessList;
-  act(request: ActionRequest, who: 'operator' | 'drill'): Promise<ActionResponse>;
+  act(request: ControlActionRequest, who: 'operator' | 'drill'): Promise<ControlActionResponse>;
   /** Resolves when everything has stopped. */
-  down(): Promise<DownResponse>;
+  down(): Promise<ShutdownResponse>;
   readonly drills: DrillCoordinator;
   /** Lists the running systems and their drills. */
   systems(): SystemList;
@@ -131,7 +131,7 @@ async function bodyOf(request: IncomingMessage): Promise<JsonObject> {
   throw invalidBody('a JSON object');
 }
 
-function actRequest({ action, names }: JsonObject): ActionRequest {
+function actRequest({ action, names }: JsonObject): ControlActionRequest {
   const known = processActions.find((each) => each === action);
   if (known === undefined || !Array.isArray(names) || !names.every((name) => typeof name === 'string'))
     throw invalidBody('{"action":"...","names":["..."]}');

@@ -32,10 +32,10 @@ export function openClusterKey(path: string): string {
 }
 
 /** This file exists while `holdfast restore` replaces the data. */
-export const restoreMarkerOf = (path: string): string => join(path, 'restoring');
+export const restoreMarkerPathOf = (path: string): string => join(path, 'restoring');
 
 export function refuseIncompleteRestore(path: string): void {
-  if (!existsSync(restoreMarkerOf(path))) return;
+  if (!existsSync(restoreMarkerPathOf(path))) return;
   const text = `A restore into ${path} was interrupted, so its data is incomplete. Run that restore again.`;
   throw new HoldfastError('failed_precondition', text);
 }

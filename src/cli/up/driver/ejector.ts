@@ -1,5 +1,9 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import { type ActionResult, type ProcessAction, requestJson } from '../../../operations/control/index.ts';
+import {
+  type ControlActionResult,
+  type ProcessAction,
+  requestJson,
+} from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { registryOutageOf } from '../core/action-warnings.ts';
 import { actionRefusal } from '../core/describe.ts';
@@ -26,9 +30,9 @@ export class InstanceEjector {
     chosen: readonly SupervisedProcess[],
     action: EjectionAction,
     fleet: ProcessFleet,
-  ): Promise<readonly ActionResult[]> {
+  ): Promise<readonly ControlActionResult[]> {
     const done = this.#work.then(async () => {
-      const results: ActionResult[] = [];
+      const results: ControlActionResult[] = [];
       for (const member of chosen) results.push(await this.#act(member, action, fleet));
       return results;
     });
@@ -40,13 +44,13 @@ export class InstanceEjector {
     member: SupervisedProcess,
     action: EjectionAction,
     fleet: ProcessFleet,
-  ): Promise<ActionResult> {
+  ): Promise<ControlActionResult> {
     const { instance, service, port } = member.spec;
     const refused = actionRefusal(instance, action, member.view);
     if (refused !== undefined) return refused;
 
     const isEjection = action === 'eject';
-    const failed = (text: string): ActionResult => ({ instance, ok: false, text });
+    const failed = (text: string): ControlActionResult => ({ instance, ok: false, text });
     if (isEjection && !fleet.members.some((other) => other !== member && takesCalls(other, service)))
       return failed(`${instance} is not ejected: no other instance of ${service} takes calls.`);
 

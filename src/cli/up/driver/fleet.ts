@@ -5,7 +5,7 @@ import { engineLimits } from '../../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import { suggestName } from '../../terminal/text.ts';
-import { problemText } from '../core/describe.ts';
+import { processProblemText } from '../core/describe.ts';
 import type { SupervisorView } from '../core/supervisor.ts';
 import { SupervisedProcess, type SupervisedProcessDependencies } from './member.ts';
 
@@ -41,7 +41,7 @@ export class ProcessFleet {
       state: view.state,
       restarts: view.restarts,
       since: new Date(performance.timeOrigin + view.sinceMs).toISOString(),
-      problem: problemText(view, reason) ?? null,
+      problem: processProblemText(view, reason) ?? null,
       ...((spec.program?.command !== undefined || spec.role === 'engine') && { external: true }),
     }));
   }

@@ -1,5 +1,5 @@
 import { limits } from '../../limits.ts';
-import { commandLineOf, isProcessRunning, processInfoOf } from './processes.ts';
+import { commandLineOf, isProcessRunning, readOsProcessDetails } from './processes.ts';
 
 /**
  * Calls `lost` once when npm or its shell exits. `npm start` runs `up` below both; killing npm leaves the
@@ -7,7 +7,10 @@ import { commandLineOf, isProcessRunning, processInfoOf } from './processes.ts';
  * because an `up` in the background outlives it on purpose.
  */
 export function watchParents(env: NodeJS.ProcessEnv, lost: () => void): () => void {
-  const watched = watchedParents(env).map((pid) => ({ pid, startTicks: processInfoOf(pid)?.startTicks }));
+  const watched = watchedParents(env).map((pid) => ({
+    pid,
+    startTicks: readOsProcessDetails(pid)?.startTicks,
+  }));
   if (watched.length === 0) return () => {};
   const timer = setInterval(() => {
     const direct = watched[0];
@@ -37,7 +40,7 @@ function watchedParents(env: NodeJS.ProcessEnv): number[] {
     chain.push(pid);
     const isManager = /(?:^|\/)(?:npm|npx|pnpm|yarn)\b/.test(commandLineOf(pid) ?? '');
     if (isManager && env.npm_lifecycle_event !== undefined) return chain;
-    pid = processInfoOf(pid)?.parentPid ?? 0;
+    pid = readOsProcessDetails(pid)?.parentPid ?? 0;
   }
   return chain.slice(0, 1);
 }

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { promisify } from 'node:util';
 
 /** Information about another process: from /proc on Linux, and from system tools elsewhere. */
-export interface ProcessInfo {
+export interface OsProcessDetails {
   readonly parentPid: number;
   /**
    * The start time in clock ticks since boot. With the pid, it identifies a process until the next reboot.
@@ -22,7 +22,7 @@ function fromProc<T>(read: () => T): T | undefined {
 }
 
 /** Undefined when there is no such process, or no /proc. */
-export function processInfoOf(pid: number): ProcessInfo | undefined {
+export function readOsProcessDetails(pid: number): OsProcessDetails | undefined {
   const stat = fromProc(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
   // proc(5): pid (comm) state ppid ... starttime is field 22; comm may hold blanks and parentheses.
   const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -33,7 +33,7 @@ export function processInfoOf(pid: number): ProcessInfo | undefined {
 
 /** Whether a process with this pid and start time is running. A zombie counts as ended. */
 export function isProcessRunning(pid: number, startTicks?: string | undefined): boolean {
-  const facts = processInfoOf(pid);
+  const facts = readOsProcessDetails(pid);
   if (facts !== undefined) {
     return facts.state !== 'Z' && (startTicks === undefined || facts.startTicks === startTicks);
   }

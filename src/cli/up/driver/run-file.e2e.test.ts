@@ -10,7 +10,13 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { claimFolder, type RunRecord, releaseFolder, runFileOf, writeRunRecord } from './run-file.ts';
+import {
+  claimDataFolder,
+  type RunRecord,
+  releaseDataFolder,
+  runFilePathOf,
+  writeRunRecord,
+} from './run-file.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -26,45 +32,45 @@ const record = (id: string, pid = process.pid): RunRecord => ({
 });
 /** No process has this pid, because pids end at 2^22. */
 const deadPid = 2 ** 22 + 1;
-const claim = (id: string) => claimFolder(folder, record(id), () => Promise.resolve(true));
-const written = (): unknown => JSON.parse(readFileSync(runFileOf(folder), 'utf8'));
+const claim = (id: string) => claimDataFolder(folder, record(id), () => Promise.resolve(true));
+const written = (): unknown => JSON.parse(readFileSync(runFilePathOf(folder), 'utf8'));
 
 describe('claimFolder', () => {
   it('grants the folder to one owner, and to the next once that owner is dead', async () => {
     expect(await claim('a')).toEqual({ ok: true, replaced: undefined });
     expect(await claim('b')).toEqual({ ok: false, holder: record('a') });
-    writeFileSync(runFileOf(folder), JSON.stringify(record('a', deadPid)));
+    writeFileSync(runFilePathOf(folder), JSON.stringify(record('a', deadPid)));
     expect(await claim('b')).toEqual({ ok: true, replaced: record('a', deadPid) });
-    releaseFolder(folder, 'a');
+    releaseDataFolder(folder, 'a');
     expect(written()).toEqual(record('b'));
-    releaseFolder(folder, 'b');
+    releaseDataFolder(folder, 'b');
     expect(readdirSync(folder)).toEqual([]);
   });
 
   it('fails when a dead record cannot be moved away', async () => {
-    writeFileSync(runFileOf(folder), JSON.stringify(record('a', deadPid)));
-    mkdirSync(`${runFileOf(folder)}.b.dead`);
+    writeFileSync(runFilePathOf(folder), JSON.stringify(record('a', deadPid)));
+    mkdirSync(`${runFilePathOf(folder)}.b.dead`);
     await expect(claim('b')).rejects.toMatchObject({ code: 'EISDIR' });
-    mkdirSync(`${runFileOf(folder)}.c`);
+    mkdirSync(`${runFilePathOf(folder)}.c`);
     await expect(claim('c')).rejects.toThrow();
   });
 
   it('fails when the record cannot be read at all', async () => {
-    mkdirSync(runFileOf(folder));
+    mkdirSync(runFilePathOf(folder));
     await expect(claim('a')).rejects.toMatchObject({ code: 'EISDIR' });
     expect(readdirSync(folder)).toEqual(['up.json']);
   });
 
   it('waits for the owner to repair a corrupt record', async () => {
     await claim('a');
-    writeFileSync(runFileOf(folder), '{"id":');
+    writeFileSync(runFilePathOf(folder), '{"id":');
     const claimed = claim('b');
     expect(writeRunRecord(folder, record('a'))).toBe(true);
     expect(await claimed).toEqual({ ok: false, holder: record('a') });
   });
 
   it('replaces a corrupt record that no owner repairs', async () => {
-    writeFileSync(runFileOf(folder), 'x');
+    writeFileSync(runFilePathOf(folder), 'x');
     expect(await claim('a')).toEqual({ ok: true, replaced: undefined });
   });
 });
@@ -74,9 +80,9 @@ describe('writeRunRecord', () => {
     await claim('a');
     const steps = [
       () => {},
-      () => writeFileSync(runFileOf(folder), ''),
-      () => writeFileSync(runFileOf(folder), JSON.stringify({ ...record('a'), port: 1 })),
-      () => unlinkSync(runFileOf(folder)),
+      () => writeFileSync(runFilePathOf(folder), ''),
+      () => writeFileSync(runFilePathOf(folder), JSON.stringify({ ...record('a'), port: 1 })),
+      () => unlinkSync(runFilePathOf(folder)),
     ];
     for (const spoil of steps) {
       spoil();
@@ -89,7 +95,7 @@ describe('writeRunRecord', () => {
   });
 
   it('leaves no temporary file behind when it fails', async () => {
-    mkdirSync(runFileOf(folder));
+    mkdirSync(runFilePathOf(folder));
     expect(() => writeRunRecord(folder, record('a'))).toThrow();
     expect(readdirSync(folder)).toEqual(['up.json']);
   });

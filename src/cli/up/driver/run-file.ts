@@ -33,13 +33,13 @@ export type RunFile =
   | { readonly kind: 'none' }
   | { readonly kind: 'unreadable'; readonly error: unknown };
 
-export const runFileOf = (folder: string): string => join(folder, 'up.json');
+export const runFilePathOf = (folder: string): string => join(folder, 'up.json');
 
 export function readRunFile(folder: string): RunFile {
-  return parse(runFileOf(folder));
+  return parse(runFilePathOf(folder));
 }
 
-export function isAlive({ pid, startTicks }: RunRecord): boolean {
+export function isSupervisorAlive({ pid, startTicks }: RunRecord): boolean {
   return isProcessRunning(pid, startTicks);
 }
 
@@ -47,7 +47,7 @@ export function isAlive({ pid, startTicks }: RunRecord): boolean {
  * Throws the file system's error if the record cannot be written or replaced. `responds` checks whether the
  * control server of a record whose process is alive responds.
  */
-export async function claimFolder(
+export async function claimDataFolder(
   folder: string,
   record: RunRecord,
   responds: (holder: RunRecord) => Promise<boolean>,
@@ -59,7 +59,8 @@ export async function claimFolder(
     if (place(folder, record, tryLink)) return { ok: true, replaced };
     const found = readRunFile(folder);
     const holder = found.kind === 'record' ? found.record : undefined;
-    if (holder !== undefined && isAlive(holder) && (await responds(holder))) return { ok: false, holder };
+    if (holder !== undefined && isSupervisorAlive(holder) && (await responds(holder)))
+      return { ok: false, holder };
     if (found.kind === 'unreadable') {
       // A file system error, which has a code, is thrown. A parse error is retried, because the running `up`
       // repairs the file.
@@ -102,11 +103,11 @@ export function keepRunRecord(folder: string, record: RunRecord): () => void {
 }
 
 /** Releases the folder, if this `up` still owns it. */
-export function releaseFolder(folder: string, id: string): void {
+export function releaseDataFolder(folder: string, id: string): void {
   const found = readRunFile(folder);
   if (found.kind !== 'record' || found.record.id !== id) return;
   try {
-    unlinkSync(runFileOf(folder));
+    unlinkSync(runFilePathOf(folder));
   } catch {
     // A failure is harmless, because the next `up` detects that this process has exited.
   }
@@ -117,9 +118,9 @@ export function releaseFolder(folder: string, id: string): void {
  * meanwhile, that newer record is restored.
  */
 function setAside(folder: string, deadId: string | undefined, ownId: string): boolean {
-  const aside = `${runFileOf(folder)}.${ownId}.dead`;
+  const aside = `${runFilePathOf(folder)}.${ownId}.dead`;
   try {
-    renameSync(runFileOf(folder), aside);
+    renameSync(runFilePathOf(folder), aside);
   } catch (error) {
     // Another `up` removed the record first.
     if (codeOf(error) === 'ENOENT') return false;
@@ -127,17 +128,17 @@ function setAside(folder: string, deadId: string | undefined, ownId: string): bo
   }
   const moved = parse(aside);
   const removed = (moved.kind === 'record' ? moved.record.id : undefined) === deadId;
-  if (!removed) tryLink(aside, runFileOf(folder));
+  if (!removed) tryLink(aside, runFilePathOf(folder));
   unlinkSync(aside);
   return removed;
 }
 
 /** Writes a temporary file and renames or links it into place, so that no reader sees a partial record. */
 function place<T>(folder: string, record: RunRecord, move: (draft: string, file: string) => T): T {
-  const draft = `${runFileOf(folder)}.${record.id}`;
+  const draft = `${runFilePathOf(folder)}.${record.id}`;
   try {
     writeFileSync(draft, text(record), { mode: 0o600 });
-    return move(draft, runFileOf(folder));
+    return move(draft, runFilePathOf(folder));
   } finally {
     rmSync(draft, { force: true });
   }

@@ -6,7 +6,7 @@ import { limits } from '../../limits.ts';
 import type { LaunchExtras } from '../driver/launch.ts';
 import { assignPorts } from '../driver/ports.ts';
 import { loopback } from '../options.ts';
-import { clockVariable, PausableClock } from './pausable-clock.ts';
+import { inspectClockVariable, PausableClock } from './pausable-clock.ts';
 
 const preload = new URL(`./preload${extname(import.meta.url)}`, import.meta.url).href;
 
@@ -60,7 +60,10 @@ export class InspectorSession {
   extrasFor(spec: ProcessSpec): LaunchExtras {
     if (spec.role === 'engine') return {};
     const inspect = spec === this.#target ? [`--inspect=${this.#address}`] : [];
-    return { nodeOptions: [...inspect, '--import', preload], variables: { [clockVariable]: this.#file } };
+    return {
+      nodeOptions: [...inspect, '--import', preload],
+      variables: { [inspectClockVariable]: this.#file },
+    };
   }
 
   launched(spec: ProcessSpec, child: ChildProcess): void {

@@ -37,7 +37,7 @@ export async function readsWrittenBytes(stage: DiskStage): Promise<void> {
   await close(stage, file);
 }
 
-export async function fillsGaps(stage: DiskStage): Promise<void> {
+export async function fillsGapsInFiles(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await expectDiskSuccess<void>(stage, (done) => file.write(10, new Uint8Array([7]), done));
   const bytes = await expectDiskSuccess<Uint8Array>(stage, (done) => file.read(0, 100, done));
@@ -45,7 +45,7 @@ export async function fillsGaps(stage: DiskStage): Promise<void> {
   await close(stage, file);
 }
 
-export async function truncates(stage: DiskStage): Promise<void> {
+export async function truncatesFiles(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await expectDiskSuccess<void>(stage, (done) => file.write(0, new Uint8Array([1, 2, 3, 4, 5, 6]), done));
   await expectDiskSuccess<void>(stage, (done) => file.truncate(3, done));

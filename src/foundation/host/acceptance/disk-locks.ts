@@ -3,7 +3,7 @@ import type { DiskLock } from '../disk.ts';
 import { expectDiskFailure, expectDiskSuccess, listFolder, startDiskOperation } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
 
-export async function allowsOneHolder(stage: DiskStage): Promise<void> {
+export async function allowsOneLockHolder(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/lock`;
   for (let round = 0; round < 3; round++) {
     const first = await take(stage, path);

@@ -30,8 +30,8 @@ export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {
         'reads back what was written, with short reads only at the end',
         withStage(make, bytes.readsWrittenBytes),
       );
-      it('fills gaps with zeros', withStage(make, bytes.fillsGaps));
-      it('shrinks and extends a file with truncate', withStage(make, bytes.truncates));
+      it('fills gaps with zeros', withStage(make, bytes.fillsGapsInFiles));
+      it('shrinks and extends a file with truncate', withStage(make, bytes.truncatesFiles));
       it('keeps the contents when a file is reopened', withStage(make, bytes.keepsContentsOnReopen));
       it(
         'shares the contents between two handles of one file',
@@ -56,7 +56,7 @@ export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {
       );
     });
     describe('locks', () => {
-      it('a lock allows one holder at a time', withStage(make, locks.allowsOneHolder));
+      it('a lock allows one holder at a time', withStage(make, locks.allowsOneLockHolder));
       it('locks are independent for different files', withStage(make, locks.locksFilesIndependently));
       it('locks fail with not-found in a missing folder', withStage(make, locks.failsInMissingFolder));
     });

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { abort, connectedEvent } from '../../tls/index.ts';
+import { connectedEvent, resetSocket } from '../../tls/index.ts';
 import type { Clock } from '../clock.ts';
 import type { Disturbance } from '../faults.ts';
 import { Lane } from '../lane.ts';
@@ -117,7 +117,7 @@ export class NodeConnection implements Connection {
     this.#outward.clear();
     this.#inward.clear();
     // The connection is reset, so that the peer does not mistake a truncated stream for a complete one.
-    if (this.#opened && !this.#socket.destroyed) abort(this.#socket);
+    if (this.#opened && !this.#socket.destroyed) resetSocket(this.#socket);
     else this.#socket.destroy();
   }
 

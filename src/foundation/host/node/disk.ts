@@ -4,8 +4,8 @@ import type { Clock } from '../clock.ts';
 import type { Disk, DiskFile, DiskLock, Done, OpenOptions } from '../disk.ts';
 import type { Faults } from '../faults.ts';
 import { diskFailure } from './failure.ts';
-import { type FaultGate, NodeDiskFile, type SpaceRequirement } from './file.ts';
-import { takeLock } from './lock.ts';
+import { type DiskFaultGate, type DiskSpaceRequirement, NodeDiskFile } from './file.ts';
+import { takeDiskLock } from './lock.ts';
 
 /**
  * The open flag that makes each write durable. Windows has none, and on macOS it does not flush the drive's
@@ -15,7 +15,7 @@ const synchronousFlag: number | undefined = process.platform === 'darwin' ? unde
 
 /** The file system, through node:fs. Relative paths start at the working directory. */
 export class NodeDisk implements Disk {
-  readonly #gate: FaultGate;
+  readonly #gate: DiskFaultGate;
 
   constructor(clock: Clock, faults: Faults) {
     this.#gate = (need, done, start) => {
@@ -82,10 +82,10 @@ export class NodeDisk implements Disk {
   }
 
   lock(path: string, done: Done<DiskLock>): void {
-    this.#gate('nothing', done, () => takeLock(path, done));
+    this.#gate('nothing', done, () => takeDiskLock(path, done));
   }
 
-  #act<T>(need: SpaceRequirement, done: Done<T>, start: (settle: Settle<T>) => void): void {
+  #act<T>(need: DiskSpaceRequirement, done: Done<T>, start: (settle: Settle<T>) => void): void {
     const settle: Settle<T> = (error, value) => {
       if (error === null || error === undefined) done({ ok: true, value: value as T });
       else done({ ok: false, failure: diskFailure(error) });

@@ -4,10 +4,10 @@ import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../disk.ts';
 import { diskFailure } from './failure.ts';
 
 /** Whether an operation needs disk space. Those that do fail while a disk-full fault is active. */
-export type SpaceRequirement = 'room' | 'nothing';
+export type DiskSpaceRequirement = 'room' | 'nothing';
 
 /** Starts an operation, delays it or fails it at once, according to the injected faults. */
-export type FaultGate = <T>(need: SpaceRequirement, done: Done<T>, start: () => void) => void;
+export type DiskFaultGate = <T>(need: DiskSpaceRequirement, done: Done<T>, start: () => void) => void;
 
 /** Some platforms silently truncate larger transfers in one system call. */
 const transferBytesMax = 1024 * 1024 * 1024;
@@ -18,14 +18,14 @@ const transferBytesMax = 1024 * 1024 * 1024;
  */
 export class NodeDiskFile implements DiskFile {
   readonly #descriptor: number;
-  readonly #gate: FaultGate;
+  readonly #gate: DiskFaultGate;
   /** Whether each write is followed by a sync, which emulates write-through where the OS lacks it. */
   readonly #syncsWrites: boolean;
   #inFlight = 0;
   #closing: (() => void) | undefined;
   #closed = false;
 
-  constructor(descriptor: number, gate: FaultGate, options: { readonly syncsWrites: boolean }) {
+  constructor(descriptor: number, gate: DiskFaultGate, options: { readonly syncsWrites: boolean }) {
     this.#descriptor = descriptor;
     this.#gate = gate;
     this.#syncsWrites = options.syncsWrites;
@@ -105,7 +105,7 @@ export class NodeDiskFile implements DiskFile {
     if (this.#inFlight === 0) this.#closing();
   }
 
-  #act<T>(need: SpaceRequirement, done: Done<T>, start: (settle: Done<T>) => void): void {
+  #act<T>(need: DiskSpaceRequirement, done: Done<T>, start: (settle: Done<T>) => void): void {
     if (this.#closed) {
       refuseClosed(done);
       return;

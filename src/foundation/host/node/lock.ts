@@ -13,7 +13,7 @@ const cannotOpen = 14;
  * never commits holds the OS lock, which the OS releases when the process ends. It works on Linux, macOS and
  * Windows, between processes and within one.
  */
-export function takeLock(path: string, done: Done<DiskLock>): void {
+export function takeDiskLock(path: string, done: Done<DiskLock>): void {
   setImmediate(() => {
     // Loaded only here: most processes take no lock.
     const { DatabaseSync } = process.getBuiltinModule('node:sqlite');

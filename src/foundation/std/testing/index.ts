@@ -4,7 +4,7 @@ import { Prng } from '../prng.ts';
 const variable = 'HOLDFAST_SEED';
 
 /** Runs a check with many seeds. The first failure's error says how to replay that seed alone. */
-export function forSeeds(count: number, check: (prng: Prng) => void): void {
+export function forEachSeed(count: number, check: (prng: Prng) => void): void {
   const chosen = process.env[variable];
   const first = chosen === undefined ? 1 : Number(chosen);
   for (let seed = first; seed < first + (chosen === undefined ? count : 1); seed++) {

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import { mergeMetrics } from './merge.ts';
-import type { Metric, MetricInfo, ValuePoint } from './metric.ts';
+import type { Metric, MetricInfo, MetricValuePoint } from './metric.ts';
 import { type AttributeValue, attributesOf, Counter, Family, Histogram } from './series.ts';
 
 /**
@@ -119,8 +119,8 @@ export class Meter {
   }
 }
 
-function pointsOf(readings: readonly Reading[], names: readonly string[]): ValuePoint[] {
-  const points: ValuePoint[] = [];
+function pointsOf(readings: readonly Reading[], names: readonly string[]): MetricValuePoint[] {
+  const points: MetricValuePoint[] = [];
   const report: ReportValue = (value, ...values) => {
     if (Number.isFinite(value) && points.length < limits.seriesMax) {
       points.push({ attributes: attributesOf(names, values), value });

@@ -9,7 +9,7 @@ export interface MetricInfo {
   readonly description: string;
 }
 
-export interface ValuePoint {
+export interface MetricValuePoint {
   readonly attributes: Attributes;
   readonly value: number;
 }
@@ -24,7 +24,7 @@ export interface DistributionPoint {
 /** A metric as it is now. Counters and histograms count from the start of the process. */
 export type Metric = MetricInfo &
   (
-    | { readonly kind: 'counter' | 'gauge'; readonly points: readonly ValuePoint[] }
+    | { readonly kind: 'counter' | 'gauge'; readonly points: readonly MetricValuePoint[] }
     | {
         readonly kind: 'histogram';
         /** Upper bounds of the buckets, each bound included. */

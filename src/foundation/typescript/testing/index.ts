@@ -30,5 +30,5 @@ export function createTestProject(files: Record<string, string | object>) {
   return { folder, write, run };
 }
 
-export const folderWith = (files: Record<string, string | object>): string =>
+export const createFolderWith = (files: Record<string, string | object>): string =>
   createTestProject(files).folder;

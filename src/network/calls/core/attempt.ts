@@ -1,6 +1,6 @@
 import type { Balance } from '../policy.ts';
 import type { Call } from './call.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 
 /** Why an instance was chosen: by the balancer, as a breaker probe, or as a last resort. @internal */
 export type ChosenBy = Balance | 'probe' | 'last-resort';
@@ -19,9 +19,9 @@ export interface PassedOver {
 }
 
 /** One try of a call at one instance. The core creates and ends it. */
-export class Attempt<Token> {
+export class CallAttempt<Token> {
   readonly call: Call<Token>;
-  readonly endpoint: Endpoint;
+  readonly endpoint: UpstreamEndpoint;
   /** The attempt number, starting at 1. */
   readonly number: number;
   /** When the request, or its latest chunk, was sent. Time after that counts against the instance. */
@@ -46,7 +46,7 @@ export class Attempt<Token> {
   #isKeptWaiting = false;
 
   /** The attempt number follows from the call's earlier attempts. */
-  constructor(call: Call<Token>, endpoint: Endpoint, nowMs: number) {
+  constructor(call: Call<Token>, endpoint: UpstreamEndpoint, nowMs: number) {
     this.call = call;
     this.endpoint = endpoint;
     this.number = call.attempts + 1;

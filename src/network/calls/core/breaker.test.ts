@@ -9,7 +9,7 @@ import {
   testInstance,
   testInstances,
 } from '../testing/upstream.ts';
-import { Breaker } from './breaker.ts';
+import { CircuitBreaker } from './breaker.ts';
 import type { Outcome } from './events.ts';
 
 const reports = (upstream: TestUpstream): string[] =>
@@ -68,7 +68,7 @@ describe('circuit breaker thresholds', () => {
 describe('breaker', () => {
   it('doubles its open period each time, with up to 25 % jitter and a cap', () => {
     const openings = (random: number): number[] => {
-      const breaker = new Breaker();
+      const breaker = new CircuitBreaker();
       let nowMs = 0;
       return Array.from({ length: 8 }, () => {
         const forMs = breaker.open('', nowMs, random);
@@ -84,7 +84,7 @@ describe('breaker', () => {
 
   it('lowers its backoff by one step for each minute without failures', () => {
     const opensForS = (quietMs: number): number => {
-      const breaker = new Breaker();
+      const breaker = new CircuitBreaker();
       for (let opening = 0; opening < 3; opening++) breaker.open('', 0, 0);
       breaker.close(1_000);
       return breaker.open('', 1_000 + quietMs, 0) / 1_000;
@@ -93,7 +93,7 @@ describe('breaker', () => {
   });
 
   it('admits one probe at a time, and another after an inconclusive probe and a pause', () => {
-    const breaker = new Breaker();
+    const breaker = new CircuitBreaker();
     breaker.open('', 0, 0);
     expect(breaker.takesProbe(true, 4_999)).toBe(false);
     expect(breaker.takesProbe(true, 5_000)).toBe(true);
@@ -107,7 +107,7 @@ describe('breaker', () => {
   });
 
   it('increments its epoch on every state change', () => {
-    const breaker = new Breaker();
+    const breaker = new CircuitBreaker();
     const epochs = [breaker.epoch];
     for (const change of [
       () => breaker.open('', 0, 0),

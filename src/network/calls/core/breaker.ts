@@ -8,7 +8,7 @@ import { limits } from '../limits.ts';
  * Invariants: the epoch grows with each change of state, so that outcomes from another epoch are ignored; at
  * most one probe is in flight; every probe is settled by `close`, `open` or `freeProbe`.
  */
-export class Breaker {
+export class CircuitBreaker {
   state: 'closed' | 'open' | 'half-open' = 'closed';
   epoch = 0;
   /** The earliest time of the next probe, while the breaker is not closed. */
@@ -58,7 +58,7 @@ export class Breaker {
     this.probeAtMs = Math.max(this.probeAtMs, nowMs + limits.probePauseMs);
   }
 
-  #transition(state: Breaker['state']): void {
+  #transition(state: CircuitBreaker['state']): void {
     this.state = state;
     this.isProbing = false;
     this.epoch += 1;

@@ -1,6 +1,6 @@
 import type { HoldfastError } from '../../../foundation/std/index.ts';
-import type { Attempt } from './attempt.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { CallAttempt } from './attempt.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 import type { CallTerms } from './terms.ts';
 
 /**
@@ -19,10 +19,10 @@ export class Call<Token> {
   /** `looking-up` waits for discovery; `queued` waits for an instance with capacity. */
   state: 'new' | 'looking-up' | 'queued' | 'sending' | 'backing-off' | 'ended' = 'new';
   attempts = 0;
-  first: Attempt<Token> | undefined;
-  second: Attempt<Token> | undefined;
+  first: CallAttempt<Token> | undefined;
+  second: CallAttempt<Token> | undefined;
   /** The attempt whose response is, or may become, the result of the call. */
-  answered: Attempt<Token> | undefined;
+  answered: CallAttempt<Token> | undefined;
   /** A response has begun to reach the caller, so there are no more retries. */
   isCommitted = false;
   /** Whether an attempt got a failure response, lost its connection or timed out. */
@@ -49,20 +49,20 @@ export class Call<Token> {
     this.wakeAtMs = deadlineMs;
   }
 
-  attemptBegan(attempt: Attempt<Token>): void {
+  attemptBegan(attempt: CallAttempt<Token>): void {
     if (this.first === undefined) this.first = attempt;
     else this.second = attempt;
     this.attempts += 1;
     this.state = 'sending';
   }
 
-  attemptEnded(attempt: Attempt<Token>): void {
+  attemptEnded(attempt: CallAttempt<Token>): void {
     if (this.first === attempt) this.first = this.second;
     this.second = undefined;
   }
 
   /** Excludes the instance from further attempts of this call. */
-  noteTried({ instance }: Endpoint): void {
+  noteTried({ instance }: UpstreamEndpoint): void {
     this.tried ??= [];
     this.tried.push(instance.id);
   }

@@ -1,8 +1,8 @@
 import { assert } from '../../../foundation/std/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
-import { Breaker } from './breaker.ts';
-import { PeakLatency } from './peak-latency.ts';
+import { CircuitBreaker } from './breaker.ts';
+import { PeakEwmaLatency } from './peak-latency.ts';
 import { RecentOutcomes } from './recent-outcomes.ts';
 import { type CallTerms, countsAsInFlight } from './terms.ts';
 
@@ -10,7 +10,7 @@ import { type CallTerms, countsAsInFlight } from './terms.ts';
  * One instance as this process knows it from its own calls.
  * Invariant: inFlight and streams count the attempts sent to it that have neither ended nor been aborted.
  */
-export class Endpoint {
+export class UpstreamEndpoint {
   instance: Instance;
   inFlight = 0;
   streams = 0;
@@ -19,9 +19,9 @@ export class Endpoint {
    * have arrived or because they may never arrive.
    */
   #responding = 0;
-  readonly breaker = new Breaker();
+  readonly breaker = new CircuitBreaker();
   readonly recent = new RecentOutcomes();
-  readonly latency: PeakLatency;
+  readonly latency: PeakEwmaLatency;
   /** The instance's weight relative to the highest weight. */
   share = 1;
   /** The virtual time of the instance's next round-robin turn. */
@@ -47,7 +47,7 @@ export class Endpoint {
   /** A new instance starts with the latency of its peers, so that it is neither flooded nor starved. */
   constructor(instance: Instance, latencyMs: number, nowMs: number) {
     this.instance = instance;
-    this.latency = new PeakLatency(latencyMs, nowMs);
+    this.latency = new PeakEwmaLatency(latencyMs, nowMs);
   }
 
   get isEjected(): boolean {

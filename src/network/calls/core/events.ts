@@ -1,7 +1,7 @@
 import type { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DiscoveryView } from '../discovery.ts';
 import type { UpstreamPolicy } from '../policy.ts';
-import type { Attempt } from './attempt.ts';
+import type { CallAttempt } from './attempt.ts';
 import type { Call } from './call.ts';
 
 /**
@@ -14,14 +14,14 @@ export type UpstreamEvent<Token> =
   /** An attempt has ended. The event is ignored if the attempt was already aborted. */
   | {
       readonly type: 'outcome';
-      readonly attempt: Attempt<Token>;
+      readonly attempt: CallAttempt<Token>;
       readonly outcome: Outcome;
       readonly nowMs: number;
     }
   /** The headers of a successful response have arrived, and its body is streamed to the caller. */
   | {
       readonly type: 'committed';
-      readonly attempt: Attempt<Token>;
+      readonly attempt: CallAttempt<Token>;
       /** The response turns the call into a stream, although the call's options did not declare one. */
       readonly isStream?: boolean | undefined;
       readonly nowMs: number;
@@ -29,7 +29,7 @@ export type UpstreamEvent<Token> =
   /** A request chunk was sent. `isKept` means that the caller has yet to supply the next one. */
   | {
       readonly type: 'kept-waiting';
-      readonly attempt: Attempt<Token>;
+      readonly attempt: CallAttempt<Token>;
       readonly isKept: boolean;
       readonly nowMs: number;
     }
@@ -71,9 +71,13 @@ export type Outcome =
 
 /** @internal */
 export type UpstreamEffect<Token> =
-  | { readonly type: 'send'; readonly attempt: Attempt<Token> }
+  | { readonly type: 'send'; readonly attempt: CallAttempt<Token> }
   /** Aborts the attempt and ignores its outcome. `why` is reported to the observer. */
-  | { readonly type: 'abort'; readonly attempt: Attempt<Token>; readonly why: 'timed-out' | 'abandoned' }
+  | {
+      readonly type: 'abort';
+      readonly attempt: CallAttempt<Token>;
+      readonly why: 'timed-out' | 'abandoned';
+    }
   /** Nothing to do before `call.wakeAtMs`. */
   | { readonly type: 'wait'; readonly call: Call<Token> }
   /** Delivers the response of `call.answered` to the caller. */

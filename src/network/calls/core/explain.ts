@@ -3,7 +3,7 @@ import type { InstanceState } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { Balance } from '../policy.ts';
 import type { ChosenBy, PassedOver } from './attempt.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 import type { UpstreamCore } from './upstream.ts';
 
 /** A snapshot of the client-side state of a service. Times are in rounded milliseconds. */
@@ -83,7 +83,11 @@ export function explainUpstream(
   };
 }
 
-function explainEndpoint(core: UpstreamCore<unknown>, endpoint: Endpoint, nowMs: number): EndpointState {
+function explainEndpoint(
+  core: UpstreamCore<unknown>,
+  endpoint: UpstreamEndpoint,
+  nowMs: number,
+): EndpointState {
   const { instance, recent, breaker } = endpoint;
   recent.forget(nowMs);
   const isOpen = breaker.state !== 'closed';
@@ -110,7 +114,7 @@ function explainEndpoint(core: UpstreamCore<unknown>, endpoint: Endpoint, nowMs:
 
 function standingOf(
   core: UpstreamCore<unknown>,
-  endpoint: Endpoint,
+  endpoint: UpstreamEndpoint,
   nowMs: number,
 ): Pick<EndpointState, 'use' | 'why'> {
   const { fleet } = core;
@@ -136,13 +140,13 @@ function standingOf(
   return { use: 'preferred', why: conditionOf(endpoint, nowMs) };
 }
 
-function absenceOf({ state, weight }: Endpoint['instance']): string {
+function absenceOf({ state, weight }: UpstreamEndpoint['instance']): string {
   if (state === 'ejected') return 'an operator ejected it';
   return weight === 0 ? 'its weight is 0' : `it is ${state}`;
 }
 
 /** Describes why a usable instance gets less load than others. */
-function conditionOf(endpoint: Endpoint, nowMs: number): string {
+function conditionOf(endpoint: UpstreamEndpoint, nowMs: number): string {
   const silentMs = endpoint.silentMs(nowMs);
   if (silentMs >= limits.attemptTimeoutMinMs)
     return `silent for ${inS(silentMs)} s while calls wait for it`;

@@ -1,9 +1,9 @@
 import { authorityOf, HoldfastError } from '../../../foundation/std/index.ts';
 import type { DiscoveryView } from '../discovery.ts';
 import { limits } from '../limits.ts';
-import type { Attempt } from './attempt.ts';
+import type { CallAttempt } from './attempt.ts';
 import type { Call } from './call.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 
 /** Call errors that do not come from an attempt. */
 
@@ -24,7 +24,7 @@ export function lookupLimitError(service: string): HoldfastError {
 }
 
 /** Every instance is at its in-flight limit, and the queue is full or the wait timed out. */
-export function tooBusyError(service: string, endpoints: readonly Endpoint[]): HoldfastError {
+export function tooBusyError(service: string, endpoints: readonly UpstreamEndpoint[]): HoldfastError {
   const [only] = endpoints;
   const where =
     endpoints.length === 1 && only !== undefined
@@ -59,7 +59,7 @@ function whyLate<Token>(service: string, call: Call<Token>): string {
   return `${where} ${what} within ${allowedMs} ms${cause}.`;
 }
 
-export function attemptTimeoutError<Token>(attempt: Attempt<Token>, nowMs: number): HoldfastError {
+export function attemptTimeoutError<Token>(attempt: CallAttempt<Token>, nowMs: number): HoldfastError {
   const waitedMs = Math.round(nowMs - attempt.sentAtMs);
   const text = `${placeOf(attempt.endpoint)} did not respond within ${waitedMs} ms.`;
   return new HoldfastError('deadline_exceeded', text, { cause: attempt.call.lastError });
@@ -70,7 +70,7 @@ export function attemptTimeoutError<Token>(attempt: Attempt<Token>, nowMs: numbe
  * have succeeded and caused the refusal.
  */
 export function unknownWriteOutcomeError<Token>(
-  { call, endpoint }: Attempt<Token>,
+  { call, endpoint }: CallAttempt<Token>,
   status: number,
 ): HoldfastError {
   const code = call.lastError?.code === 'deadline_exceeded' ? 'deadline_exceeded' : 'unavailable';
@@ -91,4 +91,4 @@ export function markMayHaveExecuted(error: HoldfastError): HoldfastError {
   });
 }
 
-const placeOf = ({ instance }: Endpoint): string => `${instance.id} at ${authorityOf(instance)}`;
+const placeOf = ({ instance }: UpstreamEndpoint): string => `${instance.id} at ${authorityOf(instance)}`;

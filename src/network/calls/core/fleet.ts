@@ -5,7 +5,7 @@ import type { Balance } from '../policy.ts';
 import type { ChosenBy, PassedOver } from './attempt.ts';
 import type { Balancer } from './balance/balancer.ts';
 import { createBalancer } from './balance/create.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 import type { UpstreamReport } from './events.ts';
 import { ejectionReason, isPossibleOutlier, type OutcomeCounts, sumOutcomeCounts } from './outlier.ts';
 import { isRepeatedWhenSlow } from './retry.ts';
@@ -48,16 +48,16 @@ export class InstanceSelector {
   #ejectAfterFailures: number | undefined;
   readonly #report: (report: UpstreamReport) => void;
   readonly #roster = new InstanceList();
-  #ejected: readonly Endpoint[] = [];
+  #ejected: readonly UpstreamEndpoint[] = [];
   /** The non-ejected instances in the local zone, if there are enough of them. */
-  #preferred: readonly Endpoint[] = [];
-  #usable: readonly Endpoint[] = [];
+  #preferred: readonly UpstreamEndpoint[] = [];
+  #usable: readonly UpstreamEndpoint[] = [];
   /** Zone preference is off until then, because most calls to the local zone fail. */
   #ignoreZoneUntilMs = Number.NEGATIVE_INFINITY;
   /** The reason for the latest choice. */
   chosenBy: ChosenBy;
   /** The instances that the latest choice may have skipped. */
-  #skipped: readonly Endpoint[] = [];
+  #skipped: readonly UpstreamEndpoint[] = [];
 
   constructor(
     options: InstanceSelectorSettings & {
@@ -89,16 +89,16 @@ export class InstanceSelector {
     this.#partition();
   }
 
-  get endpoints(): ReadonlyMap<string, Endpoint> {
+  get endpoints(): ReadonlyMap<string, UpstreamEndpoint> {
     return this.#roster.endpoints;
   }
 
   /** The instances that take new calls: the ready ones, if there are any. */
-  get eligible(): readonly Endpoint[] {
+  get eligible(): readonly UpstreamEndpoint[] {
     return this.#roster.eligible;
   }
 
-  get preferred(): readonly Endpoint[] {
+  get preferred(): readonly UpstreamEndpoint[] {
     return this.#preferred;
   }
 
@@ -115,7 +115,7 @@ export class InstanceSelector {
   }
 
   /** The instance for the next attempt: `busy` when those left are full, undefined when none is left. */
-  choose(call: SelectionCriteria, nowMs: number): Endpoint | 'busy' | undefined {
+  choose(call: SelectionCriteria, nowMs: number): UpstreamEndpoint | 'busy' | undefined {
     this.#skipped = this.#ejected;
     // Only a first attempt may probe an ejected instance. A retry needs one that is known to be healthy.
     const mayProbe = this.#ejected.length > 0 && call.tried === undefined;
@@ -148,7 +148,7 @@ export class InstanceSelector {
   }
 
   /** Opens the instance's breaker if it is an outlier and the ejection limit allows it. */
-  judge(endpoint: Endpoint, nowMs: number): void {
+  judge(endpoint: UpstreamEndpoint, nowMs: number): void {
     this.#judgeZone(nowMs);
 
     const { badInARow } = endpoint.recent;
@@ -170,14 +170,14 @@ export class InstanceSelector {
   /**
    * Restores an ejected instance if all the others keep timing out, because it may have recovered meanwhile.
    */
-  #restoreIfAllSilent(silent: Endpoint, nowMs: number): void {
+  #restoreIfAllSilent(silent: UpstreamEndpoint, nowMs: number): void {
     if (silent.silences < limits.silencesInARow) return;
-    const speaks = (other: Endpoint): boolean =>
+    const speaks = (other: UpstreamEndpoint): boolean =>
       isReachable(other, nowMs) && other.silences < limits.silencesInARow;
     if (!this.eligible.some(speaks)) this.#restoreAsLastResort(this.#ejected, nowMs);
   }
 
-  #peersOf(endpoint: Endpoint, nowMs: number): OutcomeCounts {
+  #peersOf(endpoint: UpstreamEndpoint, nowMs: number): OutcomeCounts {
     const peers = this.eligible.filter((other) => other !== endpoint);
     return sumOutcomeCounts(peers, nowMs);
   }
@@ -193,12 +193,12 @@ export class InstanceSelector {
   }
 
   /** Ejects an instance whose address another service has taken. */
-  misdirected(endpoint: Endpoint, nowMs: number): void {
+  misdirected(endpoint: UpstreamEndpoint, nowMs: number): void {
     if (this.#canSpare(endpoint, nowMs)) this.#eject(endpoint, 'another service has its address', nowMs);
   }
 
   /** Applies a probe's result: restores the instance or ejects it for longer. */
-  probed(endpoint: Endpoint, isGood: boolean, why: string, nowMs: number): void {
+  probed(endpoint: UpstreamEndpoint, isGood: boolean, why: string, nowMs: number): void {
     if (isGood) {
       this.#restore(endpoint, 'its probe succeeded', nowMs);
       return;
@@ -212,7 +212,11 @@ export class InstanceSelector {
   }
 
   /** Lists why other instances were skipped. Returns undefined, at no cost, while all are healthy. */
-  passedOver(call: SelectionCriteria, chosen: Endpoint, nowMs: number): readonly PassedOver[] | undefined {
+  passedOver(
+    call: SelectionCriteria,
+    chosen: UpstreamEndpoint,
+    nowMs: number,
+  ): readonly PassedOver[] | undefined {
     let passed: PassedOver[] | undefined;
     for (const endpoint of this.#skipped) {
       if (endpoint === chosen) continue;
@@ -225,23 +229,27 @@ export class InstanceSelector {
     return passed;
   }
 
-  isFull(endpoint: Endpoint): boolean {
+  isFull(endpoint: UpstreamEndpoint): boolean {
     return endpoint.inFlight >= this.#inFlightMax;
   }
 
-  #obstacle(endpoint: Endpoint, call: SelectionCriteria, nowMs: number): PassedOver['why'] | undefined {
+  #obstacle(
+    endpoint: UpstreamEndpoint,
+    call: SelectionCriteria,
+    nowMs: number,
+  ): PassedOver['why'] | undefined {
     if (isTried(endpoint, call)) return 'tried';
     if (endpoint.isEjected) return 'ejected';
     if (nowMs < endpoint.avoidUntilMs) return 'avoided';
     return this.#hasRoom(endpoint, call) ? undefined : 'full';
   }
 
-  #chosen(endpoint: Endpoint, nowMs: number): Endpoint {
+  #chosen(endpoint: UpstreamEndpoint, nowMs: number): UpstreamEndpoint {
     if (endpoint.hasRefused) endpoint.tryAgain(nowMs);
     return endpoint;
   }
 
-  #probedBy({ terms }: SelectionCriteria, nowMs: number): Endpoint | undefined {
+  #probedBy({ terms }: SelectionCriteria, nowMs: number): UpstreamEndpoint | undefined {
     const isRepeatable = isRepeatedWhenSlow(terms);
     for (const endpoint of this.#ejected) {
       if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
@@ -261,10 +269,10 @@ export class InstanceSelector {
   }
 
   /** The slow path, for when the balancer's first choice is unusable. */
-  #search(call: SelectionCriteria, nowMs: number): Endpoint | 'busy' | undefined {
+  #search(call: SelectionCriteria, nowMs: number): UpstreamEndpoint | 'busy' | undefined {
     this.#skipped = this.eligible;
     let left = this.eligible.filter((endpoint) => !isTried(endpoint, call));
-    const canReach = (endpoint: Endpoint): boolean => isReachable(endpoint, nowMs);
+    const canReach = (endpoint: UpstreamEndpoint): boolean => isReachable(endpoint, nowMs);
     if (this.#ejected.length > 0 && !this.eligible.some(canReach)) this.#restoreAsLastResort(left, nowMs);
     left = left.filter(({ isEjected }) => !isEjected);
     if (left.length === 0) return undefined;
@@ -279,12 +287,12 @@ export class InstanceSelector {
     return this.#chosen(this.#balancer.pick(near.length > 0 ? near : free, nowMs, call.terms.key), nowMs);
   }
 
-  #hasRoom(endpoint: Endpoint, call: SelectionCriteria): boolean {
+  #hasRoom(endpoint: UpstreamEndpoint, call: SelectionCriteria): boolean {
     return !countsAsInFlight(call.terms) || !this.isFull(endpoint);
   }
 
   /** Restores an ejected instance when all others refuse connections: a flaky one is better than none. */
-  #restoreAsLastResort(left: readonly Endpoint[], nowMs: number): void {
+  #restoreAsLastResort(left: readonly UpstreamEndpoint[], nowMs: number): void {
     const soonest = soonestProbed(left.filter((endpoint) => isRestorable(endpoint, nowMs)));
     if (soonest !== undefined) this.#restore(soonest, 'no other instance responds', nowMs);
   }
@@ -296,7 +304,7 @@ export class InstanceSelector {
     }
   }
 
-  #restore(endpoint: Endpoint, why: string, nowMs: number): void {
+  #restore(endpoint: UpstreamEndpoint, why: string, nowMs: number): void {
     endpoint.breaker.close(nowMs);
     endpoint.recent.clear();
     endpoint.silences = 0;
@@ -305,7 +313,7 @@ export class InstanceSelector {
     this.#report({ type: 'restored', instance: endpoint.instance.id, why });
   }
 
-  #eject(endpoint: Endpoint, why: string, nowMs: number): void {
+  #eject(endpoint: UpstreamEndpoint, why: string, nowMs: number): void {
     const forMs = endpoint.breaker.open(why, nowMs, this.#prng.fraction());
     this.#partition();
     const { id: instance, host, port } = endpoint.instance;
@@ -316,7 +324,7 @@ export class InstanceSelector {
     return Math.floor(this.eligible.length / 2);
   }
 
-  #canSpare(endpoint: Endpoint, nowMs: number): boolean {
+  #canSpare(endpoint: UpstreamEndpoint, nowMs: number): boolean {
     if (!this.#ejects) return false;
     if (endpoint.isEjected || this.#ejected.length >= this.#ejectedMax) return false;
     if (!this.eligible.includes(endpoint)) return false;
@@ -333,21 +341,21 @@ export class InstanceSelector {
   }
 }
 
-function isTried({ instance }: Endpoint, { tried }: SelectionCriteria): boolean {
+function isTried({ instance }: UpstreamEndpoint, { tried }: SelectionCriteria): boolean {
   return tried?.includes(instance.id) === true;
 }
 
 /** Whether the instance is neither ejected nor temporarily skipped. */
-function isReachable({ isEjected, avoidUntilMs }: Endpoint, nowMs: number): boolean {
+function isReachable({ isEjected, avoidUntilMs }: UpstreamEndpoint, nowMs: number): boolean {
   return !isEjected && nowMs >= avoidUntilMs;
 }
 
 /** Whether only its ejection keeps the instance from being tried. */
-function isRestorable({ isEjected, breaker, avoidUntilMs }: Endpoint, nowMs: number): boolean {
+function isRestorable({ isEjected, breaker, avoidUntilMs }: UpstreamEndpoint, nowMs: number): boolean {
   return isEjected && !breaker.isProbing && nowMs >= avoidUntilMs;
 }
 
 /** Returns the ejected instance whose probe is due first. */
-function soonestProbed(ejected: readonly Endpoint[]): Endpoint | undefined {
+function soonestProbed(ejected: readonly UpstreamEndpoint[]): UpstreamEndpoint | undefined {
   return ejected.toSorted((one, two) => one.breaker.probeAtMs - two.breaker.probeAtMs)[0];
 }

@@ -1,6 +1,6 @@
 import { Misdirected } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Attempt } from './attempt.ts';
+import type { CallAttempt } from './attempt.ts';
 import type { AttemptTimeout } from './attempt-timeout.ts';
 import type { Outcome } from './events.ts';
 import type { InstanceSelector } from './fleet.ts';
@@ -22,7 +22,7 @@ export class OutcomeRecorder {
     this.#attemptTimeout = attemptTimeout;
   }
 
-  ended(attempt: Attempt<unknown>, outcome: Outcome, nowMs: number): void {
+  ended(attempt: CallAttempt<unknown>, outcome: Outcome, nowMs: number): void {
     if (isStale(attempt)) return;
     const { endpoint } = attempt;
     // An invalid request, a refusal or a local limit says nothing about the instance.
@@ -45,7 +45,7 @@ export class OutcomeRecorder {
   }
 
   /** Records a successful response at its headers, because its body may take hours. */
-  committed(attempt: Attempt<unknown>, nowMs: number): void {
+  committed(attempt: CallAttempt<unknown>, nowMs: number): void {
     if (isStale(attempt)) return;
     const { endpoint, isProbe } = attempt;
     endpoint.reached(nowMs);
@@ -53,14 +53,14 @@ export class OutcomeRecorder {
     if (isProbe) this.#fleet.probed(endpoint, true, '', nowMs);
   }
 
-  #recordLatency({ endpoint, sentAtMs }: Attempt<unknown>, nowMs: number): void {
+  #recordLatency({ endpoint, sentAtMs }: CallAttempt<unknown>, nowMs: number): void {
     const latencyMs = nowMs - sentAtMs;
     endpoint.latency.sample(latencyMs, nowMs);
     this.#attemptTimeout.answered(latencyMs, nowMs);
   }
 
   /** Records an attempt that took longer than the service's responses normally do. */
-  timedOut(attempt: Attempt<unknown>, nowMs: number): void {
+  timedOut(attempt: CallAttempt<unknown>, nowMs: number): void {
     if (isStale(attempt)) return;
     // The wait is recorded as a latency sample, because the whole service may have become slower.
     if (!attempt.isResponding) this.#attemptTimeout.answered(nowMs - attempt.sentAtMs, nowMs);
@@ -69,7 +69,7 @@ export class OutcomeRecorder {
   }
 
   /** Records an abandoned attempt. Returns true if it counts against the instance as a timeout. */
-  givenUp(attempt: Attempt<unknown>, why: AbortCause, nowMs: number): boolean {
+  givenUp(attempt: CallAttempt<unknown>, why: AbortCause, nowMs: number): boolean {
     if (attempt.isOverdue) return true;
     const isSilent = this.#isSilent(attempt, why, nowMs);
     if (isStale(attempt)) return isSilent;
@@ -94,7 +94,7 @@ export class OutcomeRecorder {
    * after nearly all responses would have arrived. Time spent on a stream, or on a body that is still
    * arriving, does not count.
    */
-  #isSilent(attempt: Attempt<unknown>, why: AbortCause, nowMs: number): boolean {
+  #isSilent(attempt: CallAttempt<unknown>, why: AbortCause, nowMs: number): boolean {
     const { call, isResponding, sending } = attempt;
     if (call.terms.isStream === true) return false;
     if (isResponding) return why === 'late' && sending?.isStalled === true;
@@ -104,7 +104,7 @@ export class OutcomeRecorder {
   }
 
   #onResponse(
-    attempt: Attempt<unknown>,
+    attempt: CallAttempt<unknown>,
     outcome: Extract<Outcome, { type: 'answered' }>,
     nowMs: number,
   ): void {
@@ -129,13 +129,13 @@ export class OutcomeRecorder {
     }
   }
 
-  #recordSuccess(attempt: Attempt<unknown>, nowMs: number): void {
+  #recordSuccess(attempt: CallAttempt<unknown>, nowMs: number): void {
     const { endpoint } = attempt;
     if (attempt.isProbe) this.#fleet.probed(endpoint, true, '', nowMs);
     endpoint.recent.record(true, attempt.sentAtMs, nowMs);
   }
 
-  #recordFailure(attempt: Attempt<unknown>, why: string, nowMs: number): void {
+  #recordFailure(attempt: CallAttempt<unknown>, why: string, nowMs: number): void {
     const { call, endpoint } = attempt;
     const isEcho = call.hasFailed;
     call.hasFailed = true;
@@ -158,6 +158,6 @@ export class OutcomeRecorder {
   }
 }
 
-function isStale({ epoch, endpoint }: Attempt<unknown>): boolean {
+function isStale({ epoch, endpoint }: CallAttempt<unknown>): boolean {
   return endpoint.isGone || epoch !== endpoint.breaker.epoch;
 }

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 
 export interface OutcomeCounts {
   readonly good: number;
@@ -38,7 +38,7 @@ export function isUnlikelyFailureStreak(inARow: number, peers: OutcomeCounts): b
 }
 
 /** Sums the recent outcomes of the endpoints. */
-export function sumOutcomeCounts(endpoints: readonly Endpoint[], nowMs: number): OutcomeCounts {
+export function sumOutcomeCounts(endpoints: readonly UpstreamEndpoint[], nowMs: number): OutcomeCounts {
   let good = 0;
   let bad = 0;
   for (const { recent } of endpoints) {
@@ -50,7 +50,7 @@ export function sumOutcomeCounts(endpoints: readonly Endpoint[], nowMs: number):
 }
 
 /** Whether an instance may be an outlier. This cheap check usually avoids the comparison with peers. */
-export function isPossibleOutlier({ recent, silences }: Endpoint): boolean {
+export function isPossibleOutlier({ recent, silences }: UpstreamEndpoint): boolean {
   return (
     recent.badInARow >= limits.failuresInARow ||
     silences >= limits.silencesInARow ||
@@ -59,7 +59,10 @@ export function isPossibleOutlier({ recent, silences }: Endpoint): boolean {
 }
 
 /** Returns the reason to eject an instance, if any, by comparing it with its peers. */
-export function ejectionReason({ recent, silences }: Endpoint, peers: OutcomeCounts): string | undefined {
+export function ejectionReason(
+  { recent, silences }: UpstreamEndpoint,
+  peers: OutcomeCounts,
+): string | undefined {
   if (silences >= limits.silencesInARow && isUnlikelyFailureStreak(silences, peers)) {
     return `silent for ${silences} attempts in a row`;
   }

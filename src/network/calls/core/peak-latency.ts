@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
  * Peak EWMA (Finagle): a slower response counts at once and faster ones decay it, so one sample reveals a
  * stall. It also decays with time, so an unused instance is eventually tried again.
  */
-export class PeakLatency {
+export class PeakEwmaLatency {
   #latencyMs: number;
   #sampledAtMs: number;
 

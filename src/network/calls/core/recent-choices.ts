@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { Attempt, ChosenBy, PassedOver } from './attempt.ts';
+import type { CallAttempt, ChosenBy, PassedOver } from './attempt.ts';
 
 /** Where an attempt went, and why. */
 export interface InstanceChoice {
@@ -14,11 +14,11 @@ export interface InstanceChoice {
 }
 
 /** The latest choices of an upstream. They are copied into reused slots, so no attempt is kept alive. */
-export class RecentChoices {
+export class RecentInstanceChoices {
   readonly #slots: InstanceChoice[] = [];
   #next = 0;
 
-  add(attempt: Attempt<unknown>, nowMs: number): void {
+  add(attempt: CallAttempt<unknown>, nowMs: number): void {
     const { endpoint, number, by, passedOver } = attempt;
     const slot = this.#slots[this.#next];
     if (slot === undefined) {

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { Attempt } from './attempt.ts';
+import type { CallAttempt } from './attempt.ts';
 import type { AttemptTimeout } from './attempt-timeout.ts';
 import type { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
@@ -32,7 +32,7 @@ export class RetryPolicy {
   }
 
   /** Decides on a retry after an attempt has ended and no other attempt of the call is in flight. */
-  mayTryAgain(attempt: Attempt<unknown>, outcome: Outcome, nowMs: number): boolean {
+  mayTryAgain(attempt: CallAttempt<unknown>, outcome: Outcome, nowMs: number): boolean {
     const { call } = attempt;
     if (call.attempts >= this.#attemptsOf(call) || nowMs >= call.deadlineMs) return false;
     if (!mayRetry(outcome, call.terms)) return false;
@@ -45,7 +45,7 @@ export class RetryPolicy {
   }
 
   /** Sets when an attempt that has just begun is late, and when its call is hedged. */
-  schedule(attempt: Attempt<unknown>, timeout: AttemptTimeout, nowMs: number): void {
+  schedule(attempt: CallAttempt<unknown>, timeout: AttemptTimeout, nowMs: number): void {
     const { call } = attempt;
     const remainingMs = call.deadlineMs - nowMs;
     const { attemptTimeoutMs, patienceMs, hedge } = call.terms;
@@ -59,7 +59,7 @@ export class RetryPolicy {
   }
 
   /** Whether a late attempt is followed by another one now. Also sets the time of the next check. */
-  decideWhenDue(attempt: Attempt<unknown>, nowMs: number): boolean {
+  decideWhenDue(attempt: CallAttempt<unknown>, nowMs: number): boolean {
     const { call } = attempt;
     const hasRival = call.second !== undefined;
     const isBehindOverdue = attempt === call.second && call.first?.isOverdue === true;
@@ -76,8 +76,8 @@ export class RetryPolicy {
    * `other` took effect.
    */
   decideBeside(
-    other: Attempt<unknown>,
-    failed: Attempt<unknown>,
+    other: CallAttempt<unknown>,
+    failed: CallAttempt<unknown>,
     outcome: Outcome,
     nowMs: number,
   ): 'wait' | 'move' | 'end' {
@@ -93,18 +93,18 @@ export class RetryPolicy {
   }
 
   /** Whether the call tries another instance because this attempt is late. */
-  affordsMove(attempt: Attempt<unknown>, nowMs: number): boolean {
+  affordsMove(attempt: CallAttempt<unknown>, nowMs: number): boolean {
     if (!this.mayResendWhileInFlight(attempt.call) || this.#prospectWithout(attempt, nowMs) !== 'good')
       return false;
     return (attempt.isProbe && !attempt.isOverdue) || this.#budget.spend(nowMs);
   }
 
   /** Whether the call sends a hedged attempt in addition to this one. */
-  affordsHedge(first: Attempt<unknown>, nowMs: number): boolean {
+  affordsHedge(first: CallAttempt<unknown>, nowMs: number): boolean {
     return this.#prospectWithout(first, nowMs) === 'good' && this.#budget.spend(nowMs);
   }
 
-  #prospectWithout({ call, endpoint }: Attempt<unknown>, nowMs: number): TargetAvailability {
+  #prospectWithout({ call, endpoint }: CallAttempt<unknown>, nowMs: number): TargetAvailability {
     call.noteTried(endpoint);
     return this.#fleet.prospect(call, nowMs);
   }

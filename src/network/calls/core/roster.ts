@@ -1,31 +1,31 @@
 import type { Instance, InstanceState } from '../discovery.ts';
 import { limits } from '../limits.ts';
-import { Endpoint } from './endpoint.ts';
+import { UpstreamEndpoint } from './endpoint.ts';
 
 /**
  * The listed instances and their state. The state outlives a short absence from the list, so that a flapping
  * list neither forgets an ejection nor loses count of the calls in flight.
  */
 export class InstanceList {
-  #listed = new Map<string, Endpoint>();
+  #listed = new Map<string, UpstreamEndpoint>();
   /** Instances that are no longer listed, oldest first. The map is bounded. */
-  readonly #departed = new Map<string, Endpoint>();
+  readonly #departed = new Map<string, UpstreamEndpoint>();
   /**
    * The instances that take new calls: ready ones with a weight; failing that, healthy ones that an operator
    * ejected; failing that, draining ones.
    */
-  #eligible: readonly Endpoint[] = [];
+  #eligible: readonly UpstreamEndpoint[] = [];
   /**
    * No instance counts as warmed up before this time, because the service's first instances have only just
    * appeared.
    */
   #coldUntilMs = Number.NEGATIVE_INFINITY;
 
-  get endpoints(): ReadonlyMap<string, Endpoint> {
+  get endpoints(): ReadonlyMap<string, UpstreamEndpoint> {
     return this.#listed;
   }
 
-  get eligible(): readonly Endpoint[] {
+  get eligible(): readonly UpstreamEndpoint[] {
     return this.#eligible;
   }
 
@@ -37,7 +37,7 @@ export class InstanceList {
     for (const instance of instances) {
       const known = before.get(instance.id) ?? this.#departed.get(instance.id);
       const isSame = known !== undefined && known.instance.incarnation === instance.incarnation;
-      const endpoint = isSame ? known : new Endpoint(instance, latencyMs, nowMs);
+      const endpoint = isSame ? known : new UpstreamEndpoint(instance, latencyMs, nowMs);
       endpoint.instance = instance;
       endpoint.isGone = false;
       this.#listed.set(instance.id, endpoint);
@@ -52,7 +52,7 @@ export class InstanceList {
     this.#eligible = [];
   }
 
-  #depart(id: string, endpoint: Endpoint, nowMs: number): void {
+  #depart(id: string, endpoint: UpstreamEndpoint, nowMs: number): void {
     endpoint.isGone = true;
     // The probe's outcome will be ignored, so it must not hold the probe slot forever.
     if (endpoint.breaker.isProbing) endpoint.breaker.freeProbe(nowMs);
@@ -64,7 +64,7 @@ export class InstanceList {
     this.#departed.delete(oldest as string);
   }
 
-  #choose(wereReady: ReadonlySet<Endpoint>, nowMs: number): void {
+  #choose(wereReady: ReadonlySet<UpstreamEndpoint>, nowMs: number): void {
     const weighty = [...this.#listed.values()].filter(({ instance }) => instance.weight > 0);
     const inState = (state: InstanceState) => weighty.filter(({ instance }) => instance.state === state);
     const ready = inState('ready');
@@ -79,7 +79,7 @@ export class InstanceList {
   }
 }
 
-function averageLatencyMs(endpoints: readonly Endpoint[], nowMs: number): number {
+function averageLatencyMs(endpoints: readonly UpstreamEndpoint[], nowMs: number): number {
   if (endpoints.length === 0) return 0;
   return endpoints.reduce((sum, { latency }) => sum + latency.at(nowMs), 0) / endpoints.length;
 }

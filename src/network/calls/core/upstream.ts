@@ -1,20 +1,14 @@
-import {
-  assert,
-  type Core,
-  type HoldfastError,
-  must,
-  Prng,
-  unreachable,
-} from '../../../foundation/std/index.ts';
+import type { Core, HoldfastError } from '../../../foundation/std/index.ts';
+import { assert, must, Prng, unreachable } from '../../../foundation/std/index.ts';
 import type { DiscoveryView } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { UpstreamPolicy } from '../policy.ts';
-import { Attempt } from './attempt.ts';
+import { CallAttempt } from './attempt.ts';
 import { AttemptTimeout } from './attempt-timeout.ts';
 import { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
 import { CallList } from './call-list.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 import type { Outcome, UpstreamEffect, UpstreamEvent, UpstreamReport } from './events.ts';
 import {
   attemptTimeoutError,
@@ -27,8 +21,9 @@ import {
 } from './failures.ts';
 import { InstanceSelector } from './fleet.ts';
 import { instanceSelectorSettings } from './fleet-settings.ts';
+import type { UpstreamCoreOptions } from './options.ts';
 import { type AbortCause, OutcomeRecorder } from './outcome-recorder.ts';
-import { RecentChoices } from './recent-choices.ts';
+import { RecentInstanceChoices } from './recent-choices.ts';
 import { provablyUnsent } from './retry.ts';
 import { RetryPolicy } from './retry-policy.ts';
 import { WaitingCalls } from './waiting-calls.ts';
@@ -48,7 +43,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   readonly fleet: InstanceSelector;
   readonly attemptTimeout = new AttemptTimeout();
   readonly budget = new RetryBudget();
-  readonly choices = new RecentChoices();
+  readonly choices = new RecentInstanceChoices();
   readonly #service: string;
   readonly #prng: Prng;
   readonly #learning: OutcomeRecorder;
@@ -59,13 +54,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   #view: DiscoveryView = { status: 'asking' };
   #reports: UpstreamReport[] = [];
 
-  constructor(options: {
-    readonly service: string;
-    readonly seed: number;
-    readonly policy?: UpstreamPolicy | undefined;
-    /** The caller's zone. */
-    readonly zone?: string | undefined;
-  }) {
+  constructor(options: UpstreamCoreOptions) {
     const { service, policy = {} } = options;
     this.#service = service;
     this.#prng = new Prng(options.seed);
@@ -158,7 +147,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return this.#place(call, this.fleet.choose(call, nowMs), nowMs);
   }
 
-  #place(call: Call<Token>, chosen: Endpoint | 'busy' | undefined, nowMs: number): Effects<Token> {
+  #place(call: Call<Token>, chosen: UpstreamEndpoint | 'busy' | undefined, nowMs: number): Effects<Token> {
     if (chosen === undefined) return this.#deliverOrFail(call, noInstanceError(this.#service, this.#view));
     if (chosen !== 'busy') return [this.#send(call, chosen, nowMs)];
     if (!this.#queue.add(call))
@@ -167,8 +156,8 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return this.#wait(call);
   }
 
-  #send(call: Call<Token>, endpoint: Endpoint, nowMs: number): UpstreamEffect<Token> {
-    const attempt = new Attempt(call, endpoint, nowMs);
+  #send(call: Call<Token>, endpoint: UpstreamEndpoint, nowMs: number): UpstreamEffect<Token> {
+    const attempt = new CallAttempt(call, endpoint, nowMs);
     attempt.by = this.fleet.chosenBy;
     attempt.passedOver = this.fleet.passedOver(call, endpoint, nowMs);
     this.choices.add(attempt, nowMs);
@@ -179,14 +168,14 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return { type: 'send', attempt };
   }
 
-  #ended(attempt: Attempt<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
+  #ended(attempt: CallAttempt<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
     if (!attempt.isInFlight) return [];
     this.#release(attempt, nowMs);
     this.#learning.ended(attempt, outcome, nowMs);
     return this.#concluded(attempt, outcome, nowMs);
   }
 
-  #concluded(attempt: Attempt<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
+  #concluded(attempt: CallAttempt<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
     const { call } = attempt;
     const isResponse = outcome.type === 'answered';
     if (isResponse) call.answered = attempt;
@@ -223,7 +212,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return this.#deliverOrFail(call, deadlineExceededError(this.#service, call));
   }
 
-  #committed(attempt: Attempt<Token>, isStream: boolean, nowMs: number): Effects<Token> {
+  #committed(attempt: CallAttempt<Token>, isStream: boolean, nowMs: number): Effects<Token> {
     const { call, isInFlight } = attempt;
     if (!isInFlight) return [];
     attempt.discount(nowMs);
@@ -263,7 +252,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   }
 
   /** Tries another instance if possible. Only an explicit attempt timeout ends the attempt. */
-  #timedOut(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
+  #timedOut(attempt: CallAttempt<Token>, nowMs: number): Effects<Token> {
     const { call } = attempt;
     const isHard = call.terms.attemptTimeoutMs !== undefined;
     const moves = this.#retryPolicy.decideWhenDue(attempt, nowMs);
@@ -291,7 +280,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
    * everywhere, the first attempt will respond first. If the second attempt becomes overdue too, a third
    * replaces it.
    */
-  #sendInParallel(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
+  #sendInParallel(attempt: CallAttempt<Token>, nowMs: number): Effects<Token> {
     const { call } = attempt;
     const effects: UpstreamEffect<Token>[] = [];
     if (attempt === call.second) {
@@ -326,7 +315,12 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       : this.#deliver(call);
   }
 
-  #abandonAll(call: Call<Token>, why: AbortCause, nowMs: number, winner?: Attempt<Token>): Effects<Token> {
+  #abandonAll(
+    call: Call<Token>,
+    why: AbortCause,
+    nowMs: number,
+    winner?: CallAttempt<Token>,
+  ): Effects<Token> {
     if (call.first === undefined) return [];
     return [call.first, call.second].flatMap((attempt) => {
       if (attempt === undefined || attempt === winner) return [];
@@ -366,7 +360,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return effects;
   }
 
-  #release(attempt: Attempt<Token>, nowMs: number): void {
+  #release(attempt: CallAttempt<Token>, nowMs: number): void {
     attempt.discount(nowMs);
     const { call } = attempt;
     attempt.isInFlight = false;

@@ -1,21 +1,25 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../discovery.ts';
 import { okOutcome, refusedOutcome, TestUpstream, testInstance } from '../testing/upstream.ts';
-import { Endpoint } from './endpoint.ts';
+import { UpstreamEndpoint } from './endpoint.ts';
 import { preferredZone } from './zone.ts';
 
 const inZone = (zone: string | undefined, id: string, weight = 1): Instance => ({
   ...testInstance(id, 'ready', weight),
   zone,
 });
-const idsOf = (endpoints: readonly Endpoint[]): string =>
+const idsOf = (endpoints: readonly UpstreamEndpoint[]): string =>
   endpoints.map(({ instance: { id } }) => id).join(' ');
 
 /** Instances are written as `zone/id`, with an optional `:weight` and a leading `-` if ejected. */
 function preferred(zone: string | undefined, ...names: string[]): string {
   const all = names.map((name) => {
     const [, , of, id, weight = '1'] = /^(-?)(\w*)\/(\w+):?(\d*)$/.exec(name) ?? [];
-    return new Endpoint(inZone(of === '' ? undefined : of, id as string, Number(weight || 1)), 0, 0);
+    return new UpstreamEndpoint(
+      inZone(of === '' ? undefined : of, id as string, Number(weight || 1)),
+      0,
+      0,
+    );
   });
   const usable = all.filter((_, index) => !names[index]?.startsWith('-'));
   return idsOf(preferredZone(usable, all, zone));

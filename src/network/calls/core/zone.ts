@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { UpstreamEndpoint } from './endpoint.ts';
 
 /**
  * Returns the instances in the local zone if at least half of their weight is usable, and their weight is at
@@ -7,10 +7,10 @@ import type { Endpoint } from './endpoint.ts';
  * capacity go to other zones in either case.
  */
 export function preferredZone(
-  usable: readonly Endpoint[],
-  all: readonly Endpoint[],
+  usable: readonly UpstreamEndpoint[],
+  all: readonly UpstreamEndpoint[],
   zone: string | undefined,
-): readonly Endpoint[] {
+): readonly UpstreamEndpoint[] {
   if (zone === undefined) return usable;
   const near = usable.filter(({ instance }) => instance.zone === zone);
   const zones = new Set(all.map(({ instance }) => instance.zone)).size;
@@ -21,5 +21,5 @@ export function preferredZone(
   return isEnough ? near : usable;
 }
 
-const weightOf = (endpoints: readonly Endpoint[]): number =>
+const weightOf = (endpoints: readonly UpstreamEndpoint[]): number =>
   endpoints.reduce((sum, { instance }) => sum + instance.weight, 0);

@@ -1,5 +1,5 @@
 import { addresseeHeaderValue } from '../addressee.ts';
-import type { Attempt } from '../core/attempt.ts';
+import type { CallAttempt } from '../core/attempt.ts';
 import type { Outcome } from '../core/events.ts';
 import { unknownWriteOutcomeError } from '../core/failures.ts';
 import { isUnkeyedWrite } from '../core/repeatability.ts';
@@ -12,19 +12,19 @@ interface AttemptDriver {
   newSpanId(): string;
   affordsResend(): boolean;
   replaced(target: Target): void;
-  keptWaiting(attempt: Attempt<Exchange>, isKept: boolean): void;
-  committed(attempt: Attempt<Exchange>, isStream: boolean | undefined): void;
-  settled(attempt: Attempt<Exchange>, outcome: Outcome): void;
+  keptWaiting(attempt: CallAttempt<Exchange>, isKept: boolean): void;
+  committed(attempt: CallAttempt<Exchange>, isStream: boolean | undefined): void;
+  settled(attempt: CallAttempt<Exchange>, outcome: Outcome): void;
 }
 
 /** A class instead of closures, so that each attempt allocates only one small object. */
 export class AttemptTarget implements Target {
   readonly #driver: AttemptDriver;
-  readonly #attempt: Attempt<Exchange>;
+  readonly #attempt: CallAttempt<Exchange>;
   readonly addressee: string | undefined;
   #resends = 0;
 
-  constructor(driver: AttemptDriver, attempt: Attempt<Exchange>, service: string) {
+  constructor(driver: AttemptDriver, attempt: CallAttempt<Exchange>, service: string) {
     this.addressee = addresseeHeaderValue(service, attempt.endpoint.instance);
     this.#driver = driver;
     this.#attempt = attempt;

@@ -9,7 +9,7 @@ import {
   unreachable,
 } from '../../../foundation/std/index.ts';
 import type { CallContext } from '../context.ts';
-import type { Attempt, Sending } from '../core/attempt.ts';
+import type { CallAttempt, Sending } from '../core/attempt.ts';
 import { Call } from '../core/call.ts';
 import type { Outcome, UpstreamEffect, UpstreamEvent } from '../core/events.ts';
 import { explainUpstream, type UpstreamState } from '../core/explain.ts';
@@ -202,7 +202,7 @@ export class UpstreamDriver implements Upstream {
     this.#step({ type: 'woken', call, nowMs: this.#options.host.clock.nowMs() });
   }
 
-  #send(attempt: Attempt<Exchange>): void {
+  #send(attempt: CallAttempt<Exchange>): void {
     const { host, service } = this.#options;
     const target = new AttemptTarget(this, attempt, service);
     const disturbance = host.faults.any
@@ -225,7 +225,7 @@ export class UpstreamDriver implements Upstream {
   }
 
   /** A transport that throws while sending must fail only its own call. */
-  #sendToTransport(attempt: Attempt<Exchange>, target: Target): void {
+  #sendToTransport(attempt: CallAttempt<Exchange>, target: Target): void {
     try {
       attempt.sending = attempt.call.token.send(target);
     } catch (cause) {
@@ -276,16 +276,16 @@ export class UpstreamDriver implements Upstream {
     return this.#core.budget.spend(this.#options.host.clock.nowMs());
   }
 
-  keptWaiting(attempt: Attempt<Exchange>, isKept: boolean): void {
+  keptWaiting(attempt: CallAttempt<Exchange>, isKept: boolean): void {
     if (!attempt.isInFlight) return;
     this.#step({ type: 'kept-waiting', attempt, isKept, nowMs: this.#options.host.clock.nowMs() });
   }
 
-  committed(attempt: Attempt<Exchange>, isStream: boolean | undefined): void {
+  committed(attempt: CallAttempt<Exchange>, isStream: boolean | undefined): void {
     this.#step({ type: 'committed', attempt, isStream, nowMs: this.#options.host.clock.nowMs() });
   }
 
-  settled(attempt: Attempt<Exchange>, outcome: Outcome): void {
+  settled(attempt: CallAttempt<Exchange>, outcome: Outcome): void {
     // The attempt was aborted in the current step, and its end has already been reported.
     if (!attempt.isInFlight) return;
     const { nowMs } = this;
@@ -296,7 +296,7 @@ export class UpstreamDriver implements Upstream {
   }
 
   #reportAttempt(
-    attempt: Attempt<Exchange>,
+    attempt: CallAttempt<Exchange>,
     result: AttemptResult,
     error?: HoldfastError,
     status?: number,

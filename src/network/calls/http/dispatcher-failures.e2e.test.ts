@@ -8,8 +8,8 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   CallsFixture,
   echoHandler,
-  type Handler,
   rejectionOf,
+  type TestRequestHandler,
   untilCountIsStable,
 } from '../testing/stage.ts';
 
@@ -140,7 +140,7 @@ describe('dispatcher retries', () => {
 
   it('resends a replayable body in full, with the attempt number in a header', async () => {
     const heard: [string | string[] | undefined, string][] = [];
-    const handler: Handler = async (request, response) => {
+    const handler: TestRequestHandler = async (request, response) => {
       heard.push([request.headers['x-holdfast-attempt'], await bodyOf(request)]);
       response.writeHead(heard.length < 2 ? 500 : 200).end();
     };

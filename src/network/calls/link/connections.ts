@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Host } from '../../../foundation/host/index.ts';
 import { authorityOf, ignore } from '../../../foundation/std/index.ts';
 import type { Link, LinkStream, Links, StreamHandlers } from '../../link/index.ts';
-import { type Instance, isRegistered } from '../discovery.ts';
+import { type Instance, isRegisteredInstance } from '../discovery.ts';
 import { callLinkLimits, forwardMetadata, linkKinds, linkMetadata } from './wire.ts';
 
 interface Connection {
@@ -36,7 +36,7 @@ export class LinkConnections {
     if (link.peer === undefined || link.silent || this.#draining.has(link)) return undefined;
     // The link leads to another process that has taken over the address. HTTP is used instead, because its
     // requests name their target service, and a different service refuses them.
-    if (isRegistered(instance) && link.peer.session !== instance.incarnation) return undefined;
+    if (isRegisteredInstance(instance) && link.peer.session !== instance.incarnation) return undefined;
     connection.inFlight += 1;
     return connection;
   }

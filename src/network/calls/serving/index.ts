@@ -11,7 +11,7 @@ export {
   contextFromHeaders,
   currentContext,
   currentTraceparent,
-  outsideContext,
+  outsideRequestContext,
   previousAttemptsHeader,
   type ResponseState,
   readAttempt,

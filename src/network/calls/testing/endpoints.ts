@@ -1,10 +1,10 @@
-import { Endpoint } from '../core/endpoint.ts';
+import { UpstreamEndpoint } from '../core/endpoint.ts';
 import { testInstance } from './upstream.ts';
 
 /** Returns warm, idle instances with the given shares of a full load. */
-export function testEndpoints(shares: Readonly<Record<string, number>>): Endpoint[] {
+export function testEndpoints(shares: Readonly<Record<string, number>>): UpstreamEndpoint[] {
   return Object.entries(shares).map(([id, share]) => {
-    const endpoint = new Endpoint(testInstance(id, 'ready', share), 0, 0);
+    const endpoint = new UpstreamEndpoint(testInstance(id, 'ready', share), 0, 0);
     endpoint.share = share;
     return endpoint;
   });

@@ -10,10 +10,10 @@ import { fixedDiscovery, type Instance } from '../discovery.ts';
 import type { CallsEvent } from '../events.ts';
 import type { UpstreamPolicy } from '../policy.ts';
 
-export type Handler = (request: IncomingMessage, response: ServerResponse) => void;
+export type TestRequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** Echoes the body, and reports the rest of the request in headers. */
-export const echoHandler: Handler = (request, response) => {
+export const echoHandler: TestRequestHandler = (request, response) => {
   response.setHeader('x-method', request.method ?? '');
   response.setHeader('x-path', request.url ?? '');
   response.setHeader('x-heard', JSON.stringify(request.headers));
@@ -34,7 +34,7 @@ export class CallsFixture {
   }
 
   /** The port of a server that responds with `handler`. */
-  async http(handler: Handler): Promise<number> {
+  async http(handler: TestRequestHandler): Promise<number> {
     const server = createServer(handler);
     this.later(() => {
       server.closeAllConnections();

@@ -1,7 +1,7 @@
 import { assert, HoldfastError, must } from '../../../foundation/std/index.ts';
-import type { Attempt } from '../core/attempt.ts';
+import type { CallAttempt } from '../core/attempt.ts';
 import { Call } from '../core/call.ts';
-import type { Endpoint } from '../core/endpoint.ts';
+import type { UpstreamEndpoint } from '../core/endpoint.ts';
 import type { Outcome, UpstreamEffect } from '../core/events.ts';
 import type { CallTerms } from '../core/terms.ts';
 import { UpstreamCore } from '../core/upstream.ts';
@@ -47,11 +47,11 @@ export class TestUpstream {
   readonly core: UpstreamCore<string>;
   readonly calls = new Map<string, Call<string>>();
   /** Every attempt that was sent, in order. */
-  readonly attempts: Attempt<string>[] = [];
+  readonly attempts: CallAttempt<string>[] = [];
   readonly lines: string[] = [];
   /** The errors of failed calls, in order. */
   readonly failures: HoldfastError[] = [];
-  readonly #attemptsOf = new Map<Call<string>, Attempt<string>[]>();
+  readonly #attemptsOf = new Map<Call<string>, CallAttempt<string>[]>();
   nowMs = 0;
 
   constructor(
@@ -156,7 +156,7 @@ export class TestUpstream {
     this.take();
   }
 
-  endpoint(id: string): Endpoint {
+  endpoint(id: string): UpstreamEndpoint {
     return must(this.core.fleet.endpoints.get(id), `instance ${id}`);
   }
 
@@ -172,9 +172,9 @@ export class TestUpstream {
     return this.calls.get(name) as Call<string>;
   }
 
-  attempt(name: string, number?: number): Attempt<string> {
+  attempt(name: string, number?: number): CallAttempt<string> {
     const own = this.#attemptsOf.get(this.get(name)) ?? [];
-    return (number === undefined ? own.at(-1) : own[number - 1]) as Attempt<string>;
+    return (number === undefined ? own.at(-1) : own[number - 1]) as CallAttempt<string>;
   }
 
   /** The instance of the call's latest attempt. */
@@ -187,7 +187,7 @@ export class TestUpstream {
     return this.lines.splice(0);
   }
 
-  #sent(attempt: Attempt<string>): void {
+  #sent(attempt: CallAttempt<string>): void {
     this.attempts.push(attempt);
     const own = this.#attemptsOf.get(attempt.call);
     if (own === undefined) this.#attemptsOf.set(attempt.call, [attempt]);

@@ -1,22 +1,22 @@
 import {
   ChunkReader,
-  chunked,
+  chunkedBodyLength,
   FieldNames,
   type HeadReader,
   type Http1Limits,
-  incomplete,
+  headIncomplete,
   limits,
   type ParseProblem,
   RequestReader,
   ResponseReader,
   refused,
-  untilClose,
+  untilCloseBodyLength,
 } from '../index.ts';
 
 const names = new FieldNames({ 'x-own': 16 });
 
 /** A message as it was read. */
-export interface Message {
+export interface ParsedHttpMessage {
   /** The parsed properties, such as `method` and `target`. */
   readonly about: Readonly<Record<string, unknown>>;
   /** Name, value and code. */
@@ -28,14 +28,14 @@ export interface Message {
 /** Reads the messages of one connection, heads and bodies, in whatever pieces they come. */
 export class MessageStream {
   /** The messages so far. The last one may be incomplete. */
-  readonly messages: Message[] = [];
+  readonly messages: ParsedHttpMessage[] = [];
   problem: ParseProblem | undefined;
   /** The number of complete messages. */
   whole = 0;
   readonly reader: RequestReader | ResponseReader;
   readonly #methods: readonly string[];
   readonly #chunks: ChunkReader;
-  /** The remaining body bytes, `chunked` or `untilClose`; undefined between messages. */
+  /** The remaining body bytes, `chunkedBodyLength` or `untilCloseBodyLength`; undefined between messages. */
   #left: number | undefined;
 
   /** With `answersTo`, reads the responses to requests with these methods. The last method repeats. */
@@ -70,15 +70,15 @@ export class MessageStream {
     const { head, problem: _, ...about } = this.reader;
     this.messages.push({ about, fields: fieldsOf(head), body: '', trailer: [] });
     this.#left = about.bodyLength;
-    if (this.#left === chunked) this.#chunks.reset();
+    if (this.#left === chunkedBodyLength) this.#chunks.reset();
     if (this.#left === 0) this.#end();
     return end;
   }
 
   #takeBody(bytes: Buffer, from: number): number {
-    const message = this.messages.at(-1) as Message;
+    const message = this.messages.at(-1) as ParsedHttpMessage;
     const left = this.#left as number;
-    if (left === chunked) {
+    if (left === chunkedBodyLength) {
       const end = this.#chunks.take(bytes, from, (data) => {
         message.body += data.toString('latin1');
       });
@@ -87,9 +87,9 @@ export class MessageStream {
       this.#end();
       return end;
     }
-    const end = left === untilClose ? bytes.length : Math.min(bytes.length, from + left);
+    const end = left === untilCloseBodyLength ? bytes.length : Math.min(bytes.length, from + left);
     message.body += bytes.toString('latin1', from, end);
-    if (left === untilClose) return incomplete;
+    if (left === untilCloseBodyLength) return headIncomplete;
     this.#left = left - (end - from);
     if (this.#left === 0) this.#end();
     return end;

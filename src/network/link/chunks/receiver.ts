@@ -1,7 +1,7 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { LinkStream, StreamHandlers } from '../link.ts';
-import { lengthBytes } from './sender.ts';
-import { StallWatch } from './stall-watch.ts';
+import { lengthPrefixBytes } from './sender.ts';
+import { StallDetector } from './stall-watch.ts';
 
 /** @internal */
 export interface ChunkReceiverOptions {
@@ -20,7 +20,7 @@ export interface ChunkReceiverOptions {
 /** @internal Reassembles chunks from the bytes of a stream. */
 export class ChunkReceiver implements StreamHandlers {
   readonly #options: ChunkReceiverOptions;
-  readonly #watch: StallWatch;
+  readonly #watch: StallDetector;
   #parts: Uint8Array[] = [];
   #length = 0;
   /** The length of the current chunk; undefined until its header has arrived. */
@@ -30,7 +30,7 @@ export class ChunkReceiver implements StreamHandlers {
 
   constructor(options: ChunkReceiverOptions) {
     this.#options = options;
-    this.#watch = new StallWatch(options.clock, options.stallMs, () => this.#giveUp());
+    this.#watch = new StallDetector(options.clock, options.stallMs, () => this.#giveUp());
   }
 
   data(bytes: Uint8Array): void {
@@ -73,7 +73,7 @@ export class ChunkReceiver implements StreamHandlers {
   /** Returns the next chunk once it has arrived completely. */
   #take(): Uint8Array | undefined {
     if (this.#wanted === undefined) {
-      if (this.#length < lengthBytes) return undefined;
+      if (this.#length < lengthPrefixBytes) return undefined;
       const head = this.#joined();
       this.#wanted = new DataView(head.buffer, head.byteOffset).getUint32(0, true);
       if (this.#wanted > this.#options.chunkBytesMax) {
@@ -83,14 +83,14 @@ export class ChunkReceiver implements StreamHandlers {
         return undefined;
       }
     }
-    const end = lengthBytes + this.#wanted;
+    const end = lengthPrefixBytes + this.#wanted;
     if (this.#length < end) return undefined;
     const all = this.#joined();
     const rest = all.subarray(end);
     this.#parts = rest.byteLength === 0 ? [] : [rest];
     this.#length = rest.byteLength;
     this.#wanted = undefined;
-    return all.subarray(lengthBytes, end);
+    return all.subarray(lengthPrefixBytes, end);
   }
 
   #joined(): Uint8Array {

@@ -1,8 +1,8 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { Link, LinkStream } from '../link.ts';
-import { StallWatch } from './stall-watch.ts';
+import { StallDetector } from './stall-watch.ts';
 
-export const lengthBytes = 4;
+export const lengthPrefixBytes = 4;
 
 /** @internal */
 export interface ChunkSenderOptions {
@@ -21,7 +21,7 @@ export interface ChunkSenderOptions {
  */
 export class ChunkSender {
   readonly #options: ChunkSenderOptions;
-  readonly #watch: StallWatch;
+  readonly #watch: StallDetector;
   #stream: LinkStream | undefined;
   #pending: Uint8Array | undefined;
   #isOver = false;
@@ -29,7 +29,7 @@ export class ChunkSender {
 
   constructor(options: ChunkSenderOptions) {
     this.#options = options;
-    this.#watch = new StallWatch(options.clock, options.stallMs, () => this.#giveUp());
+    this.#watch = new StallDetector(options.clock, options.stallMs, () => this.#giveUp());
   }
 
   /** Opens the stream with `kind` and `head`. Without a link, the transfer ends shortly. */
@@ -82,8 +82,8 @@ export class ChunkSender {
 
 function framedChunk(chunk: Uint8Array | undefined): Uint8Array | undefined {
   if (chunk === undefined) return undefined;
-  const framed = Buffer.allocUnsafe(lengthBytes + chunk.byteLength);
+  const framed = Buffer.allocUnsafe(lengthPrefixBytes + chunk.byteLength);
   framed.writeUInt32LE(chunk.byteLength, 0);
-  framed.set(chunk, lengthBytes);
+  framed.set(chunk, lengthPrefixBytes);
   return framed;
 }

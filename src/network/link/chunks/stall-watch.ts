@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../../../foundation/host/index.ts';
 /**
  * Reports when there has been no progress for `stallMs`. It uses one timer, however frequent the progress.
  */
-export class StallWatch {
+export class StallDetector {
   readonly #clock: Clock;
   readonly #stallMs: number;
   readonly #stalled: () => void;

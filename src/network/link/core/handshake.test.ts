@@ -1,10 +1,10 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { encodeHello, type HelloMessage } from '../hello.ts';
-import { encodeReason } from '../reason.ts';
+import { encodeReasonText } from '../reason.ts';
 import { type RefusalReason, refusalCode } from '../refusal.ts';
 import { frameType } from '../wire.ts';
-import { Handshake, type HandshakeOptions } from './handshake.ts';
+import { type HandshakeOptions, LinkHandshake } from './handshake.ts';
 import type { HandshakeEffect, HandshakeEvent } from './handshake-events.ts';
 import { handshakeTranscript } from './transcript.ts';
 
@@ -41,7 +41,7 @@ interface Side {
 
 class Player {
   readonly log: string[] = [];
-  readonly handshake: Handshake;
+  readonly handshake: LinkHandshake;
   readonly #side: Side;
   readonly #out: Extract<HandshakeEffect, { type: 'send' }>[];
 
@@ -53,7 +53,7 @@ class Player {
     const { key, seen = 0 } = side;
     this.#side = side;
     this.#out = out;
-    this.handshake = new Handshake({
+    this.handshake = new LinkHandshake({
       ...options,
       mac: key === undefined ? undefined : mac(key),
       seen: () => seen,
@@ -213,7 +213,12 @@ describe('a handshake is refused', () => {
     }
     // A peer without the key sends the other side's proof back as its own.
     const thief = helloOf('a');
-    const acceptor = new Handshake({ role: 'acceptor', own: helloOf('b'), mac: mac(key), seen: () => 0 });
+    const acceptor = new LinkHandshake({
+      role: 'acceptor',
+      own: helloOf('b'),
+      mac: mac(key),
+      seen: () => 0,
+    });
     acceptor.step({ type: 'start' });
     const frame = (type: number, payload: Uint8Array): readonly HandshakeEffect[] =>
       acceptor.step({ type: 'frame', frame: type, kind: 0, id: 0, payload });
@@ -229,7 +234,7 @@ describe('a handshake is refused', () => {
     const all = Object.values(frameType).filter((type) => type !== frameType.refuse);
     for (const role of ['dialler', 'acceptor'] as const) {
       for (const type of all) {
-        const handshake = new Handshake({ role, own: helloOf('b'), mac: mac(key), seen: () => 0 });
+        const handshake = new LinkHandshake({ role, own: helloOf('b'), mac: mac(key), seen: () => 0 });
         handshake.step({ type: 'start' });
         const effects = handshake.step({ type: 'frame', frame: type, kind: 0, id: 0, payload: nothing });
         expect(effects.at(-1), `${role} ${type}`).toMatchObject({
@@ -245,7 +250,12 @@ describe('a handshake is refused', () => {
   });
 
   it('sanitises and truncates a refusal reason that has control characters', () => {
-    const handshake = new Handshake({ role: 'dialler', own: helloOf('a'), mac: undefined, seen: () => 0 });
+    const handshake = new LinkHandshake({
+      role: 'dialler',
+      own: helloOf('a'),
+      mac: undefined,
+      seen: () => 0,
+    });
     handshake.step({ type: 'start' });
     const payload = new TextEncoder().encode(`\u001b[31mred${'x'.repeat(1000)}`);
     const [effect] = handshake.step({ type: 'frame', frame: frameType.refuse, kind: 999, id: 0, payload });
@@ -253,7 +263,7 @@ describe('a handshake is refused', () => {
     const why = effect?.type === 'refused' ? effect.refusal.why : '';
     expect(why).toMatch(/^\?\[31mredx+$/);
     expect(why.length).toBe(200);
-    expect(encodeReason('ä'.repeat(200)).length).toBe(200);
+    expect(encodeReasonText('ä'.repeat(200)).length).toBe(200);
     expect(new Set(Object.values(refusalCode)).size).toBe(Object.keys(refusalCode).length);
   });
 });

@@ -1,6 +1,6 @@
 import { assert, type Core, must, unreachable } from '../../../foundation/std/index.ts';
 import { decodeHello, encodeHello, type HelloMessage } from '../hello.ts';
-import { decodeReason, encodeReason } from '../reason.ts';
+import { decodeReasonText, encodeReasonText } from '../reason.ts';
 import { type RefusalReason, refusalCode, refusalReason } from '../refusal.ts';
 import { frameType } from '../wire.ts';
 import { isConnectionArbiter } from './contest.ts';
@@ -36,7 +36,7 @@ export interface HandshakeOptions {
  * Invariants: `candidate` and `settled` follow only a valid proof, unless neither side has a key; nothing
  * follows `settled` or `refused`. Confidentiality and integrity of later traffic need TLS below the link.
  */
-export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
+export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
   readonly #options: HandshakeOptions;
   readonly #ownBytes: Uint8Array;
   #phase: 'new' | 'hello' | 'proof' | 'verdict' | 'adoption' | 'over' = 'new';
@@ -181,13 +181,13 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
   #refuse(reason: RefusalReason, why: string): void {
     this.#phase = 'over';
     const kind = refusalCode[reason];
-    this.#effects.push({ type: 'send', frame: frameType.refuse, kind, payload: encodeReason(why) });
+    this.#effects.push({ type: 'send', frame: frameType.refuse, kind, payload: encodeReasonText(why) });
     this.#effects.push({ type: 'refused', refusal: { reason, why }, there: false });
   }
 
   #refusedThere(code: number, payload: Uint8Array): void {
     this.#phase = 'over';
-    const refusal = { reason: refusalReason(code), why: decodeReason(payload) };
+    const refusal = { reason: refusalReason(code), why: decodeReasonText(payload) };
     this.#effects.push({ type: 'refused', refusal, there: true });
   }
 

@@ -1,6 +1,6 @@
 import type { Connection } from '../../../foundation/host/index.ts';
 import { parseAddress } from '../address.ts';
-import { Handshake } from '../core/handshake.ts';
+import { LinkHandshake } from '../core/handshake.ts';
 import type { HandshakeEvent } from '../core/handshake-events.ts';
 import { FrameReader } from '../frame-reader.ts';
 import { nonceBytes } from '../hello.ts';
@@ -23,7 +23,7 @@ export class MisbehavingPeer {
   refused: RefusalReason | undefined;
   closed = false;
   readonly #connection: Connection;
-  readonly #handshake: Handshake;
+  readonly #handshake: LinkHandshake;
   readonly #reader = new FrameReader(4 * 1024 * 1024);
 
   /**
@@ -31,7 +31,7 @@ export class MisbehavingPeer {
    * that this peer claims to know.
    */
   constructor(host: TestHost, to: TestProcess, address: string, seen = 0) {
-    this.#handshake = new Handshake({
+    this.#handshake = new LinkHandshake({
       role: 'dialler',
       own: {
         versionMin: 1,

@@ -3,7 +3,7 @@ import { describeError, jsonOrUndefined } from '../../../foundation/std/index.ts
 import { clusterHttpAgent } from '../../../foundation/tls/index.ts';
 import type { RegistrationResponse } from '../core/announcer-events.ts';
 import { limits } from '../limits.ts';
-import type { PutBody } from '../schemas.ts';
+import type { PutInstanceBody } from '../schemas.ts';
 import type { Position } from '../watch-frame.ts';
 import { formatPosition, paths } from '../wire.ts';
 import { type HttpRequest, sendHttpRequest } from './exchange.ts';
@@ -43,7 +43,7 @@ export class HttpTransport implements RegistryTransport {
   put(registry: string, request: PutCall, done: (response: RegistrationResponse) => void): () => void {
     const { service, instance, leaseMs, sequence } = request;
     const { id, metadata, ...described } = instance;
-    const body: PutBody = {
+    const body: PutInstanceBody = {
       ...described,
       metadata: metadata === undefined ? undefined : { ...metadata },
       leaseMs,

@@ -15,7 +15,7 @@ export interface StoredChange {
 }
 
 /** Input events of a mirror. `nowMs` is monotonic; `watcher` and `request` are the driver's own numbers. */
-export type MirrorEvent =
+export type RegistryMirrorEvent =
   /** The response to the status query that is sent every `limits.tickMs`. */
   | { readonly type: 'word'; readonly nowMs: number; readonly word: StoreStatus }
   /** The whole list at a position, and the changes that led there, oldest first, as far as they are kept. */
@@ -42,7 +42,7 @@ export type MirrorEvent =
   | { readonly type: 'await'; readonly request: number; readonly word: StoreStatus }
   | { readonly type: 'give-up'; readonly request: number };
 
-export type MirrorEffect =
+export type RegistryMirrorEffect =
   /** Requests the whole list. The driver responds with `loaded` or `failed`. */
   | { readonly type: 'load' }
   | { readonly type: 'send'; readonly watcher: number; readonly frame: WatchFrame }

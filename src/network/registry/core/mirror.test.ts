@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { frameLine, testInstance } from '../testing/lines.ts';
 import type { Change, Position } from '../watch-frame.ts';
-import { MirrorCore } from './mirror.ts';
-import type { MirrorEffect, MirrorEvent, StoreStatus } from './mirror-events.ts';
+import { RegistryMirrorCore } from './mirror.ts';
+import type { RegistryMirrorEffect, RegistryMirrorEvent, StoreStatus } from './mirror-events.ts';
 
-function line(effect: MirrorEffect): string {
+function line(effect: RegistryMirrorEffect): string {
   switch (effect.type) {
     case 'load':
       return 'load';
@@ -31,7 +31,7 @@ const upTo = (revision: number): Change[] => Array.from({ length: revision }, (_
 
 class Session {
   nowMs = 0;
-  readonly core = new MirrorCore({ nowMs: 0 });
+  readonly core = new RegistryMirrorCore({ nowMs: 0 });
 
   word(revision: number, { epoch = 'e', warming = false, askedMs = this.nowMs } = {}): StoreStatus {
     return { askedMs, position: { epoch, revision }, warming };
@@ -71,7 +71,7 @@ class Session {
     return this.#step({ type: 'await', request, word });
   }
 
-  #step(event: MirrorEvent): string[] {
+  #step(event: RegistryMirrorEvent): string[] {
     return this.core.step(event).map(line);
   }
 }

@@ -5,10 +5,15 @@ import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { changeFrame, changesSince, initialWatchFrames } from './beginning.ts';
 import { ChangeHistory } from './history.ts';
-import type { MirrorEffect, MirrorEvent, StoredChange, StoreStatus } from './mirror-events.ts';
+import type {
+  RegistryMirrorEffect,
+  RegistryMirrorEvent,
+  StoredChange,
+  StoreStatus,
+} from './mirror-events.ts';
 
-type WatchEvent = Extract<MirrorEvent, { type: 'watch' }>;
-type LoadedEvent = Extract<MirrorEvent, { type: 'loaded' }>;
+type WatchEvent = Extract<RegistryMirrorEvent, { type: 'watch' }>;
+type LoadedEvent = Extract<RegistryMirrorEvent, { type: 'loaded' }>;
 
 /**
  * One registry's copy of the list that several registries share in a store. It follows the store's change
@@ -18,7 +23,7 @@ type LoadedEvent = Extract<MirrorEvent, { type: 'loaded' }>;
  * gap reloads the whole list; `alive` and `settled` are sent only after the store has confirmed them; a
  * watcher's position that is ahead of the mirror is checked with the store before it is called unknown.
  */
-export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
+export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMirrorEffect> {
   readonly #historyMax: number;
   /** Undefined until the list was loaded for the first time. */
   #position: Position | undefined;
@@ -37,7 +42,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   /** Watchers that resume from a position which the mirror may not have reached yet. */
   readonly #arriving = new Map<number, WatchEvent>();
   readonly #waiters = new Map<number, StoreStatus>();
-  #effects: MirrorEffect[] = [];
+  #effects: RegistryMirrorEffect[] = [];
 
   constructor(options: { readonly nowMs: number; readonly historyMax?: number | undefined }) {
     this.#historyMax = options.historyMax ?? limits.historyMax;
@@ -61,7 +66,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     );
   }
 
-  step(event: MirrorEvent): readonly MirrorEffect[] {
+  step(event: RegistryMirrorEvent): readonly RegistryMirrorEffect[] {
     this.#effects = [];
     switch (event.type) {
       case 'word':
@@ -148,7 +153,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#position = to;
   }
 
-  #snapshots(): MirrorEffect[] {
+  #snapshots(): RegistryMirrorEffect[] {
     const known = this.#known();
     if (known === undefined) return [];
     const { position, warming } = known;

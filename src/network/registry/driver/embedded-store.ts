@@ -13,7 +13,7 @@ import type {
   WatchRequest,
 } from '../store.ts';
 import type { WatchFrame } from '../watch-frame.ts';
-import { Watchers } from './watchers.ts';
+import { RegistryWatcherSet } from './watchers.ts';
 
 /**
  * Keeps a registry's leases in memory. After a restart the list is empty, and clients keep their last known
@@ -24,7 +24,7 @@ export class EmbeddedStore implements RegistryStore {
   readonly #observe: Observe<StoreEvent>;
   readonly #core: LeasesCore;
   readonly #step: (event: LeasesEvent) => void;
-  readonly #watchers: Watchers;
+  readonly #watchers: RegistryWatcherSet;
   readonly #puts = new Map<number, (outcome: PutDecision) => void>();
   readonly #removals = new Map<number, (outcome: RemoveDecision) => void>();
   #lastNumber = 0;
@@ -33,7 +33,7 @@ export class EmbeddedStore implements RegistryStore {
   constructor({ host, observe, warmingMs, historyMax }: StoreOptions) {
     this.#host = host;
     this.#observe = observe ?? ignore;
-    this.#watchers = new Watchers(this.#observe);
+    this.#watchers = new RegistryWatcherSet(this.#observe);
     const epoch = Buffer.from(host.random.bytes(6)).toString('hex');
     this.#core = new LeasesCore({ epoch, nowMs: host.clock.nowMs(), warmingMs, historyMax });
     this.#step = drive(this.#core, (effect) => this.#run(effect));

@@ -1,7 +1,7 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
 import { drive, ignore, type Observe, unreachable } from '../../../foundation/std/index.ts';
-import { MirrorCore } from '../core/mirror.ts';
-import type { MirrorEffect, MirrorEvent, StoreStatus } from '../core/mirror-events.ts';
+import { RegistryMirrorCore } from '../core/mirror.ts';
+import type { RegistryMirrorEffect, RegistryMirrorEvent, StoreStatus } from '../core/mirror-events.ts';
 import { limits } from '../limits.ts';
 import type {
   ListOutcome,
@@ -22,9 +22,9 @@ import { RedisFailure, redisFailure } from './redis/failures.ts';
 import { ChangeFeed } from './redis/feed.ts';
 import { RedisLeases, type ScriptReply } from './redis/leases.ts';
 import { RedisLink } from './redis/link.ts';
-import { redisClock } from './redis/prologue.lua.ts';
-import { type RedisScript, runScript, type ScriptOutcome } from './redis/script.ts';
-import { Watchers } from './watchers.ts';
+import { redisClockLua } from './redis/prologue.lua.ts';
+import { type RedisScript, runRedisScript, type ScriptOutcome } from './redis/script.ts';
+import { RegistryWatcherSet } from './watchers.ts';
 
 /** @internal */
 export interface RedisStoreOptions extends StoreOptions {
@@ -47,9 +47,9 @@ export class RedisStore implements RegistryStore {
   readonly #observe: Observe<StoreEvent>;
   readonly #address: RedisAddress;
   readonly #leases: RedisLeases;
-  readonly #mirror: MirrorCore;
-  readonly #step: (event: MirrorEvent) => void;
-  readonly #watchers: Watchers;
+  readonly #mirror: RegistryMirrorCore;
+  readonly #step: (event: RegistryMirrorEvent) => void;
+  readonly #watchers: RegistryWatcherSet;
   readonly #awaiting = new Map<number, (reached: boolean) => void>();
   readonly #link: RedisLink;
   readonly #feed: ChangeFeed;
@@ -65,19 +65,19 @@ export class RedisStore implements RegistryStore {
     this.#host = host;
     this.#address = address;
     this.#observe = observe ?? ignore;
-    this.#watchers = new Watchers(this.#observe);
+    this.#watchers = new RegistryWatcherSet(this.#observe);
     const settings = {
       warmingMs: warmingMs ?? limits.warmingMs,
       historyMax: historyMax ?? limits.historyMax,
       massExpiryHoldMs: more.massExpiryHoldMs ?? limits.massExpiryHoldMs,
       massExpiryRecoverMs: more.massExpiryRecoverMs ?? limits.massExpiryRecoverMs,
-      clock: redisClock,
+      clock: redisClockLua,
     };
     const nowMs = () => host.clock.nowMs();
     const newEpoch = () => Buffer.from(host.random.bytes(6)).toString('hex');
     const leases = new RedisLeases({ prefix: address.prefix, settings, newEpoch, nowMs });
     this.#leases = leases;
-    this.#mirror = new MirrorCore({ nowMs: nowMs(), historyMax });
+    this.#mirror = new RegistryMirrorCore({ nowMs: nowMs(), historyMax });
     this.#step = drive(this.#mirror, (effect) => this.#perform(effect));
     this.#link = new RedisLink({
       host,
@@ -171,7 +171,7 @@ export class RedisStore implements RegistryStore {
     }
     try {
       const keys = [this.#address.prefix + key];
-      return { result: 'answered', answer: await runScript(state, script, keys, args) };
+      return { result: 'answered', answer: await runRedisScript(state, script, keys, args) };
     } catch (error) {
       const { message, isFull, isNotPrimary } = redisFailure(error, this.#address.shown);
       return { result: 'failed', why: message, noRoom: isFull, mayHaveRun: !state.isOpen && !isNotPrimary };
@@ -288,7 +288,7 @@ export class RedisStore implements RegistryStore {
     );
   }
 
-  #perform(effect: MirrorEffect): void {
+  #perform(effect: RegistryMirrorEffect): void {
     switch (effect.type) {
       case 'load':
         this.#load();

@@ -2,15 +2,15 @@ import type { Observe } from '../../../foundation/std/index.ts';
 import type { StoreEvent, WatchRequest } from '../store.ts';
 import type { WatchFrame } from '../watch-frame.ts';
 
-export interface Watcher {
+export interface RegistryWatcher {
   readonly service: WatchRequest['service'];
   readonly send: (frame: WatchFrame) => void;
   readonly end: (why: string) => void;
 }
 
 /** A store's watchers, by number. A watcher gets broadcast frames from its own first frame on. */
-export class Watchers {
-  readonly #watchers = new Map<number, Watcher>();
+export class RegistryWatcherSet {
+  readonly #watchers = new Map<number, RegistryWatcher>();
   readonly #begun = new Set<number>();
   readonly #observe: Observe<StoreEvent>;
 
@@ -19,7 +19,7 @@ export class Watchers {
     this.#observe = observe;
   }
 
-  add(number: number, watcher: Watcher): void {
+  add(number: number, watcher: RegistryWatcher): void {
     this.#watchers.set(number, watcher);
   }
 

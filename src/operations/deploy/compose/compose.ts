@@ -14,11 +14,11 @@ import {
   unprivilegedSettings,
 } from './container.ts';
 import { elkFragment, logstashVariables } from './elk.ts';
-import { databasePassword, postgresFragment, postgresUrl } from './postgres.ts';
+import { databaseSecretName, postgresFragment, postgresUrl } from './postgres.ts';
 import {
   redisClusterFragment,
   redisClusterNodes,
-  redisPassword,
+  redisSecretName,
   redisUrls,
   registryRedisFragment,
   registryRedisNode,
@@ -112,8 +112,8 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
   );
   const secretsOf = (workload: Workload): string[] => [
     'cluster-key',
-    ...(workload.postgresVariable ? [databasePassword(workload.name)] : []),
-    ...(workload.redisVariable ? [redisPassword(redisNodesOf(workload))] : []),
+    ...(workload.postgresVariable ? [databaseSecretName(workload.name)] : []),
+    ...(workload.redisVariable ? [redisSecretName(redisNodesOf(workload))] : []),
     ...(serviceIdentity ? [`identity:${identityOf(workload.spec)}`] : []),
   ];
   return {

@@ -74,10 +74,10 @@ SQL
 done
 `;
 
-export const databasePassword = (database: string): string => `database-password.${database}`;
+export const databaseSecretName = (database: string): string => `database-password.${database}`;
 
 export const postgresUrl = (database: string): string =>
-  `postgres://app_${database}:{secret:${databasePassword(database)}}@${hosts}/${database}`;
+  `postgres://app_${database}:{secret:${databaseSecretName(database)}}@${hosts}/${database}`;
 
 const owner = 'postgres.cluster';
 
@@ -111,7 +111,7 @@ export function postgresFragment(databases: readonly string[]): ComposeFragment 
   });
   return {
     fragments: { 'x-postgres': shared },
-    secrets: { [owner]: ['postgres-password', ...databases.map(databasePassword)] },
+    secrets: { [owner]: ['postgres-password', ...databases.map(databaseSecretName)] },
     containers: {
       ...Object.fromEntries(nodes.map((name) => [name, node(name)])),
       'postgres-setup': {

@@ -16,11 +16,11 @@ export const registryRedisNode = 'registry-redis';
  * Returns the name of the password secret. The registry's Redis has its own, because write access to it
  * allows registering as any service.
  */
-export const redisPassword = (nodes: readonly string[]): string =>
+export const redisSecretName = (nodes: readonly string[]): string =>
   nodes.includes(registryRedisNode) ? 'registry-redis-password' : 'redis-password';
 
 export const redisUrls = (nodes: readonly string[]): string =>
-  nodes.map((name) => `redis://:{secret:${redisPassword(nodes)}}@${name}:6379`).join();
+  nodes.map((name) => `redis://:{secret:${redisSecretName(nodes)}}@${name}:6379`).join();
 
 /** The settings come on standard input, which keeps the password out of the process list. */
 const serve = (settings: readonly string[]): string => `exec redis-server - <<CONF
@@ -92,7 +92,7 @@ export function redisClusterFragment(): ComposeFragment {
     containers: Object.fromEntries(
       redisClusterNodes.map((name) => [name, { '<<': shared, ...own(name, 'redis.cluster') }]),
     ),
-    secrets: { 'redis.cluster': [redisPassword(redisClusterNodes)] },
+    secrets: { 'redis.cluster': [redisSecretName(redisClusterNodes)] },
   };
 }
 
@@ -102,6 +102,6 @@ export function registryRedisFragment(): ComposeFragment {
   return {
     fragments: {},
     containers: { [registryRedisNode]: { ...settings, ...own(registryRedisNode, 'redis.registry') } },
-    secrets: { 'redis.registry': [redisPassword([registryRedisNode])] },
+    secrets: { 'redis.registry': [redisSecretName([registryRedisNode])] },
   };
 }

@@ -5,9 +5,9 @@ import { generatedFileHeader, yamlText } from '../yaml.ts';
 import { ingressRouteOf, isGateway, networkPoliciesOf } from './network.ts';
 import { certificatesOf, dnsNamesOf, podMonitorOf, tlsSecretOf } from './operators.ts';
 import type { KubernetesOptions } from './options.ts';
-import { labelsOf, metricsTokenKey, type PodOptions, podTemplate, secretKeysOf } from './pod.ts';
+import { metricsTokenKey, type PodOptions, podTemplate, secretKeysOf, workloadLabelsOf } from './pod.ts';
 
-export interface Manifests {
+export interface KubernetesManifests {
   /** The text of each file of the kustomization, by name. */
   readonly files: ReadonlyMap<string, string>;
   /** The keys that the operator has to put into the Secret named after the project. */
@@ -17,7 +17,7 @@ export interface Manifests {
 }
 
 /** Throws `failed_precondition` if the options do not fit the deployment. */
-export function renderKubernetes(deployment: Deployment, options: KubernetesOptions): Manifests {
+export function renderKubernetes(deployment: Deployment, options: KubernetesOptions): KubernetesManifests {
   const { name: project, workloads } = deployment;
   const { image, issuer, prometheusNamespace, ingress } = options;
   checkOptions(deployment, options);
@@ -73,7 +73,7 @@ function namespaceOf(name: string): object {
 
 function objectsOf(workload: Workload, options: PodOptions): object[] {
   const { name, spec, port, hasPeers, volumeGiB } = workload;
-  const labels = labelsOf(workload, options.project);
+  const labels = workloadLabelsOf(workload, options.project);
   const object = (apiVersion: string, kind: string, body: object): object => ({
     apiVersion,
     kind,

@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { Deployment, Workload } from '../plan.ts';
 import type { Ingress, KubernetesOptions } from './options.ts';
-import { labelsOf, projectLabel } from './pod.ts';
+import { projectLabel, workloadLabelsOf } from './pod.ts';
 
 /**
  * Returns the network policies. Pods accept connections from the project's pods and from Prometheus, and the
@@ -17,7 +17,7 @@ export function networkPoliciesOf({ name, workloads }: Deployment, options: Kube
     ...gateways.map((each) =>
       policy(
         'gateway',
-        { matchLabels: labelsOf(each, name) },
+        { matchLabels: workloadLabelsOf(each, name) },
         { ...(ingress && { from: sourcesOf(ingress) }), ports: [{ port: each.port }] },
       ),
     ),

@@ -20,7 +20,7 @@ const optionalKeys = {
   HOLDFAST_METRICS_TOKEN: metricsTokenKey,
 };
 
-export const labelsOf = ({ name }: Workload, project: string): Record<string, string> => ({
+export const workloadLabelsOf = ({ name }: Workload, project: string): Record<string, string> => ({
   [nameLabel]: name,
   [projectLabel]: project,
 });
@@ -43,7 +43,7 @@ export function secretKeysOf({
 /** A pod template that passes the `restricted` Pod Security profile. */
 export function podTemplate(workload: Workload, options: PodOptions): object {
   const { project, tlsSecret } = options;
-  const labels = labelsOf(workload, project);
+  const labels = workloadLabelsOf(workload, project);
   return {
     metadata: { labels },
     spec: {

@@ -10,7 +10,7 @@ import { runProgram } from './podman.ts';
 import { longWaitOptions } from './visit.ts';
 
 /** A Kubernetes API server, controller manager and scheduler on loopback. There is no kubelet. */
-export class ControlPlane {
+export class KubernetesControlPlane {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-kubernetes-'));
   readonly #config = `--kubeconfig=${this.folder}/config`;
   readonly #children: ChildProcess[] = [];

@@ -1,4 +1,4 @@
-import type { ByName } from '../declarations/wire.ts';
+import type { RecordByName } from '../declarations/wire.ts';
 
 /** One difference between two releases that matters. */
 export interface ReleaseChange {
@@ -27,9 +27,13 @@ export const warningChange = (id: string, problem: string, remedy: string): Rele
 });
 
 /** Looks up an own property only, because a name may be `constructor`. */
-export const ownEntryOf = <Value>(entries: ByName<Value> | undefined, name: string): Value | undefined =>
-  entries !== undefined && Object.hasOwn(entries, name) ? entries[name] : undefined;
+export const ownEntryOf = <Value>(
+  entries: RecordByName<Value> | undefined,
+  name: string,
+): Value | undefined => (entries !== undefined && Object.hasOwn(entries, name) ? entries[name] : undefined);
 
 /** The entries that only `after` has. */
-export const addedEntries = <Value>(before: ByName<Value>, after: ByName<Value>): [string, Value][] =>
-  Object.entries(after).filter(([name]) => !Object.hasOwn(before, name));
+export const addedEntries = <Value>(
+  before: RecordByName<Value>,
+  after: RecordByName<Value>,
+): [string, Value][] => Object.entries(after).filter(([name]) => !Object.hasOwn(before, name));

@@ -1,6 +1,11 @@
-import type { ByName, DeclaredConsumer, DeclaredSchema, DeclaredService } from '../declarations/wire.ts';
+import type {
+  DeclaredConsumer,
+  DeclaredSchema,
+  DeclaredService,
+  RecordByName,
+} from '../declarations/wire.ts';
 import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
-import { compareValues } from './values.ts';
+import { compareValueSchemas } from './values.ts';
 
 export function compareConsumers(
   service: string,
@@ -75,7 +80,7 @@ export function compareEvents(
     const [oldWriter] = oldWriters.get(event) ?? oldReaders.get(event) ?? [];
     const [newWriter] = newWriters.get(event) ?? [];
     const stored = (newReaders.get(event) ?? [newWriter]).flatMap((reader) =>
-      compareValues({ id, flow: 'storedMessage', name: 'payload', writer: oldWriter, reader }),
+      compareValueSchemas({ id, flow: 'storedMessage', name: 'payload', writer: oldWriter, reader }),
     );
     if (newWriter === undefined) {
       const isAbandoned = oldWriters.has(event) && newReaders.has(event);
@@ -86,16 +91,16 @@ export function compareEvents(
     }
 
     const fresh = (oldReaders.get(event) ?? [oldWriter]).flatMap((reader) =>
-      compareValues({ id, flow: 'newMessage', name: 'payload', writer: newWriter, reader }),
+      compareValueSchemas({ id, flow: 'newMessage', name: 'payload', writer: newWriter, reader }),
     );
     return [...stored, ...fresh];
   });
 }
 
-const consumedBy = ({ consumers }: DeclaredService): ByName<DeclaredSchema>[] =>
+const consumedBy = ({ consumers }: DeclaredService): RecordByName<DeclaredSchema>[] =>
   Object.values(consumers).map(({ events }) => events);
 
-function schemasByEvent(lists: readonly ByName<DeclaredSchema>[]): Map<string, DeclaredSchema[]> {
+function schemasByEvent(lists: readonly RecordByName<DeclaredSchema>[]): Map<string, DeclaredSchema[]> {
   const groups = Map.groupBy(lists.flatMap(Object.entries), ([event]) => event);
   return new Map([...groups].map(([event, entries]) => [event, entries.map(([, schema]) => schema)]));
 }

@@ -1,6 +1,6 @@
 import type { DeclaredQueue, DeclaredService } from '../declarations/wire.ts';
 import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
-import { compareValues } from './values.ts';
+import { compareValueSchemas } from './values.ts';
 
 export function compareQueues(
   service: string,
@@ -24,14 +24,14 @@ export function compareQueues(
       );
 
     return [
-      ...compareValues({
+      ...compareValueSchemas({
         id,
         flow: 'storedMessage',
         name: 'payload',
         writer: old.payload,
         reader: current.payload,
       }),
-      ...compareValues({
+      ...compareValueSchemas({
         id,
         flow: 'newMessage',
         name: 'payload',

@@ -1,6 +1,6 @@
 import type { DeclaredMigration, DeclaredService } from '../declarations/wire.ts';
 import { breakingChange, type ReleaseChange, warningChange } from './change.ts';
-import { applyStatements, type SqlColumn, type SqlTable, type SqlTables } from './tables.ts';
+import { applyDdlStatements, type SqlColumn, type SqlTable, type SqlTables } from './tables.ts';
 
 const removeLater =
   'Keep it, and add any replacement beside it. Remove it in a release after the last one that uses it.';
@@ -85,7 +85,8 @@ function describePending(id: string, { isBreaking, statements }: DeclaredMigrati
 
 function tablesAfter(migrations: readonly DeclaredMigration[]): SqlTables {
   const tables: SqlTables = new Map();
-  for (const sql of migrations.flatMap(({ statements = [] }) => statements)) applyStatements(tables, sql);
+  for (const sql of migrations.flatMap(({ statements = [] }) => statements))
+    applyDdlStatements(tables, sql);
   return tables;
 }
 

@@ -1,6 +1,6 @@
 import type { DeclaredOperation, DeclaredService } from '../declarations/wire.ts';
 import { breakingChange, ownEntryOf, type ReleaseChange } from './change.ts';
-import { compareValues } from './values.ts';
+import { compareValueSchemas } from './values.ts';
 
 const addBeside = 'Keep the operation as it was, and add a new one beside it.';
 
@@ -80,16 +80,22 @@ function compareTerms(id: string, old: DeclaredOperation, current: DeclaredOpera
 
 function compareSchemas(id: string, old: DeclaredOperation, current: DeclaredOperation): ReleaseChange[] {
   const requests = Object.entries(current.accepts).flatMap(([name, reader]) =>
-    compareValues({ id, flow: 'request', name, writer: old.accepts[name], reader }),
+    compareValueSchemas({ id, flow: 'request', name, writer: old.accepts[name], reader }),
   );
   const responses = Object.entries(old.response === current.response ? old.returns : {}).flatMap(
     ([name, reader]) =>
-      compareValues({ id, flow: 'response', name, writer: current.returns[name], reader }),
+      compareValueSchemas({ id, flow: 'response', name, writer: current.returns[name], reader }),
   );
   const failures = Object.entries(old.errors).flatMap(([reason, { data: reader }]) => {
     const failure = ownEntryOf(current.errors, reason);
     if (failure === undefined) return [];
-    return compareValues({ id, flow: 'response', name: `errors.${reason}`, writer: failure.data, reader });
+    return compareValueSchemas({
+      id,
+      flow: 'response',
+      name: `errors.${reason}`,
+      writer: failure.data,
+      reader,
+    });
   });
   return [...requests, ...responses, ...failures];
 }

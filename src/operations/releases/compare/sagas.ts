@@ -1,6 +1,6 @@
 import type { DeclaredSaga, DeclaredService, DeclaredStep } from '../declarations/wire.ts';
 import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
-import { compareValues } from './values.ts';
+import { compareValueSchemas } from './values.ts';
 
 export function compareSagas(
   service: string,
@@ -18,7 +18,13 @@ export function compareSagas(
     }
 
     return [
-      ...compareValues({ id, flow: 'sagaValue', name: 'input', writer: old.input, reader: current.input }),
+      ...compareValueSchemas({
+        id,
+        flow: 'sagaValue',
+        name: 'input',
+        writer: old.input,
+        reader: current.input,
+      }),
       ...compareSteps(subject, old, current),
     ];
   });
@@ -51,7 +57,13 @@ function compareStep(id: string, old: DeclaredStep, current: DeclaredStep): Rele
   }
 
   const name = old.kind === 'signal' ? 'payload' : 'result';
-  const changes = compareValues({ id, flow: 'sagaValue', name, writer: old.value, reader: current.value });
+  const changes = compareValueSchemas({
+    id,
+    flow: 'sagaValue',
+    name,
+    writer: old.value,
+    reader: current.value,
+  });
   if (old.hasCompensation && !current.hasCompensation) {
     const problem = 'It loses its compensation, so what it did for a saga in flight would not be undone.';
     changes.push(breakingChange(id, problem, 'Keep the compensation.'));
@@ -93,7 +105,7 @@ export function compareActions(
     const id = `action:${service}.${name}`;
     if (Object.hasOwn(actions, name))
       return writer
-        ? compareValues({ id, flow: 'request', name: 'input', writer, reader: actions[name] })
+        ? compareValueSchemas({ id, flow: 'request', name: 'input', writer, reader: actions[name] })
         : [];
 
     const problem = 'It is gone, and a transaction in flight may have to run or compensate it.';

@@ -1,6 +1,6 @@
 /** Finds the values that one JSON Schema allows and another does not. */
 import { isDeepStrictEqual } from 'node:util';
-import { choicesOf, type JsonSchema } from '../../../application/api/schemas/index.ts';
+import { type JsonSchema, schemaAlternativesOf } from '../../../application/api/schemas/index.ts';
 
 /** One way in which a value of the writer's schema does not fit the reader's. */
 export interface SchemaMismatch {
@@ -135,7 +135,7 @@ const schemaOrNothing = (value: unknown): JsonSchema | undefined =>
 
 /** Splits a schema into alternatives that each have at most one type and one value. */
 function alternativesOf(schema: JsonSchema, root: JsonSchema): JsonSchema[] {
-  return choicesOf(schema, root).flatMap((choice): JsonSchema[] => {
+  return schemaAlternativesOf(schema, root).flatMap((choice): JsonSchema[] => {
     const isNever = isDeepStrictEqual(choice.not, {});
     if (isNever) return [];
 

@@ -2,7 +2,7 @@
  * Infers the tables that migrations create by parsing their SQL, which works for both dialects and needs no
  * server. Statements that are not understood are ignored.
  */
-import { tokensOf } from '../../../storage/database/engines/index.ts';
+import { tokenizeSql } from '../../../storage/database/engines/index.ts';
 
 export interface SqlColumn {
   type: string;
@@ -36,8 +36,8 @@ const statements = {
   uniqueIndex: new RegExp(String.raw`^create unique index .*?\bon (?:only )?${name} (?:using \w+ )?(.*)`),
 };
 
-export function applyStatements(tables: SqlTables, sql: string): void {
-  const words = tokensOf(sql)
+export function applyDdlStatements(tables: SqlTables, sql: string): void {
+  const words = tokenizeSql(sql)
     .filter((token) => token !== '`')
     .map(normalize)
     .join(' ')

@@ -80,7 +80,7 @@ export interface ValueComparison {
   readonly reader: DeclaredSchema;
 }
 
-export function compareValues({ id, flow, name, writer, reader }: ValueComparison): ReleaseChange[] {
+export function compareValueSchemas({ id, flow, name, writer, reader }: ValueComparison): ReleaseChange[] {
   if (reader === undefined) return [];
   if (writer === 'opaque' || reader === 'opaque') {
     const remedy = 'Use a schema that implements Standard JSON Schema, or compare it yourself.';

@@ -7,19 +7,19 @@ import type { Action, TransactionDefinition } from '../../../application/transac
 import type { Schema } from '../../../foundation/schema/index.ts';
 import { describeMigrations } from './migrations.ts';
 import type {
-  ByName,
   DeclaredOperation,
   DeclaredSaga,
   DeclaredSchema,
   DeclaredService,
   DeclaredStep,
+  RecordByName,
 } from './wire.ts';
 
 /** `implement`, `withEvents` and `withJobs` leave their options on the definition. */
 interface Definition extends ServiceDefinition, AnyEventOptions, AnyJobOptions {
   readonly api?: Api;
-  readonly sagas?: ByName<TransactionDefinition>;
-  actions?(context: unknown): ByName<Action>;
+  readonly sagas?: RecordByName<TransactionDefinition>;
+  actions?(context: unknown): RecordByName<Action>;
 }
 
 export async function describeService(definition: Definition): Promise<DeclaredService> {
@@ -56,7 +56,7 @@ function describeSchema(schema: Schema | undefined, side: 'input' | 'output'): D
   }
 }
 
-const describeEvents = (types: readonly EventType[]): ByName<DeclaredSchema> =>
+const describeEvents = (types: readonly EventType[]): RecordByName<DeclaredSchema> =>
   Object.fromEntries(types.map(({ name, payload }) => [name, describeSchema(payload, 'input')]));
 
 function describeOperation({ prefix = '' }: Api, binding: Binding): DeclaredOperation {

@@ -1,5 +1,5 @@
 import { DummyDriver, Kysely, PostgresAdapter, PostgresIntrospector, PostgresQueryCompiler } from 'kysely';
-import { stepsOf } from '../../../storage/database/engines/index.ts';
+import { migrationStepsOf } from '../../../storage/database/engines/index.ts';
 import type { AnyTables, DatabaseDefinition, Transaction } from '../../../storage/database/index.ts';
 import type { DeclaredMigration } from './wire.ts';
 
@@ -8,7 +8,7 @@ export async function describeMigrations(
   { migrations, plugins = [] }: DatabaseDefinition = { migrations: [] },
 ): Promise<DeclaredMigration[]> {
   const described: DeclaredMigration[] = [];
-  for (const { up, checksum, replaces = [], breaking = false } of stepsOf(service, migrations)) {
+  for (const { up, checksum, replaces = [], breaking = false } of migrationStepsOf(service, migrations)) {
     const statements = typeof up === 'function' ? await statementsOf(up, plugins) : [up].flat();
     described.push({ checksum, replaces, isBreaking: breaking, statements });
   }

@@ -4,7 +4,7 @@ import type { JsonSchema } from '../../../application/api/schemas/index.ts';
 /** Undefined where none is declared, and `opaque` if its library gives no JSON Schema. */
 export type DeclaredSchema = JsonSchema | 'opaque' | undefined;
 
-export type ByName<Value> = Readonly<Record<string, Value>>;
+export type RecordByName<Value> = Readonly<Record<string, Value>>;
 
 export interface DeclaredOperation {
   /** The method and the path, with the gateway's prefix. */
@@ -22,16 +22,16 @@ export interface DeclaredOperation {
   readonly hasIdempotencyKey: boolean;
   readonly isRetryable: boolean;
   /** The input, the headers and the cookies. */
-  readonly accepts: ByName<DeclaredSchema>;
+  readonly accepts: RecordByName<DeclaredSchema>;
   /** The output or the stream's items, and the response headers. */
-  readonly returns: ByName<DeclaredSchema>;
-  readonly errors: ByName<{ readonly status: number | undefined; readonly data: DeclaredSchema }>;
+  readonly returns: RecordByName<DeclaredSchema>;
+  readonly errors: RecordByName<{ readonly status: number | undefined; readonly data: DeclaredSchema }>;
 }
 
 export interface DeclaredConsumer {
   readonly source: string;
   readonly partitions: number;
-  readonly events: ByName<DeclaredSchema>;
+  readonly events: RecordByName<DeclaredSchema>;
 }
 
 export interface DeclaredQueue {
@@ -54,7 +54,7 @@ export interface DeclaredStep {
 
 export interface DeclaredSaga {
   readonly input: DeclaredSchema;
-  readonly steps: ByName<DeclaredStep>;
+  readonly steps: RecordByName<DeclaredStep>;
 }
 
 export interface DeclaredMigration {
@@ -70,18 +70,18 @@ export interface DeclaredMigration {
  * one has its former name.
  */
 export interface DeclaredService {
-  readonly operations: ByName<DeclaredOperation>;
-  readonly publishes: ByName<DeclaredSchema>;
-  readonly consumers: ByName<DeclaredConsumer>;
-  readonly queues: ByName<DeclaredQueue>;
-  readonly sagas: ByName<DeclaredSaga>;
+  readonly operations: RecordByName<DeclaredOperation>;
+  readonly publishes: RecordByName<DeclaredSchema>;
+  readonly consumers: RecordByName<DeclaredConsumer>;
+  readonly queues: RecordByName<DeclaredQueue>;
+  readonly sagas: RecordByName<DeclaredSaga>;
   /** The inputs of a participant's actions. Undefined if they cannot be listed without a started service. */
-  readonly actions: ByName<DeclaredSchema> | undefined;
+  readonly actions: RecordByName<DeclaredSchema> | undefined;
   readonly migrations: readonly DeclaredMigration[];
 }
 
 /** The services by name. A `command` declares nothing. */
-export type DeclaredRelease = ByName<DeclaredService | 'command'>;
+export type DeclaredRelease = RecordByName<DeclaredService | 'command'>;
 
 /** The only message that a service's process sends to its parent. */
 export interface DeclarationMessage {

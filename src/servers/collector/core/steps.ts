@@ -1,5 +1,5 @@
 /** Time steps of equal length. A chart has one value per step. */
-export class TimeSteps {
+export class ChartTimeSteps {
   readonly startMs: number;
   readonly stepMs: number;
   readonly count: number;

@@ -7,7 +7,7 @@ import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import { startCollector } from '../testing/collector.ts';
 import { logsRequest } from '../testing/messages.ts';
-import { Forwarder } from './forwarder.ts';
+import { TelemetryForwarder } from './forwarder.ts';
 
 const closers: (() => unknown)[] = [];
 afterEach(async () => {
@@ -33,9 +33,9 @@ async function backend(...statuses: readonly number[]) {
   return { endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
 }
 
-function forwarder(endpoint: string): Forwarder {
+function forwarder(endpoint: string): TelemetryForwarder {
   const log = createLogger({ format: 'text', level: 'silent' });
-  return new Forwarder({ endpoint, headers: {}, host: nodeHost({ faultsAllowed: false }), log });
+  return new TelemetryForwarder({ endpoint, headers: {}, host: nodeHost({ faultsAllowed: false }), log });
 }
 
 const parcel = (body: Uint8Array) => ({ signal: 'logs' as const, isJson: false, isGzipped: false, body });

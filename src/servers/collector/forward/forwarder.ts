@@ -24,7 +24,7 @@ interface ForwardTally {
  * Forwards requests unchanged to another OTLP backend. It never blocks ingestion: requests that the backend
  * does not accept wait in a bounded queue, and are retried as OTLP specifies.
  */
-export class Forwarder {
+export class TelemetryForwarder {
   readonly tally: ForwardTally = { sent: 0, dropped: 0, refused: 0 };
   readonly #options: ForwarderOptions;
   readonly #waiting: RawRequest[] = [];

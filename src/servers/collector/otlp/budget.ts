@@ -6,7 +6,7 @@ import { limits } from '../limits.ts';
  * sent once but stored with every record. Decoders charge the budget as they go, including for records that
  * they then reject. Both methods throw `out_of_range` at the limit.
  */
-export class ExpansionBudget {
+export class DecodedSizeBudget {
   chars = 0;
   #records = 0;
 

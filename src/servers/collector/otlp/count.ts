@@ -1,6 +1,6 @@
 import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { WireType } from '@bufbuild/protobuf/wire';
-import type { ExpansionBudget } from './budget.ts';
+import type { DecodedSizeBudget } from './budget.ts';
 import type { ProtobufReader } from './reader.ts';
 
 /**
@@ -20,7 +20,7 @@ export function countProtobufValues(
   reader: ProtobufReader,
   schema: DescMessage,
   max: number,
-  budget: ExpansionBudget,
+  budget: DecodedSizeBudget,
 ): number {
   // The stack of enclosing messages. Recursion is avoided, because the nesting depth is unbounded.
   const messages = [{ schema, end: reader.len }];

@@ -18,12 +18,12 @@ import {
 import { limits } from '../limits.ts';
 import type { TelemetryBatch } from '../records.ts';
 import { RejectionCounts } from '../refusals.ts';
-import { ExpansionBudget } from './budget.ts';
+import { DecodedSizeBudget } from './budget.ts';
 import { countJsonValues, countProtobufValues, recordListNames } from './count.ts';
-import { readLogs } from './logs.ts';
-import { readPoints } from './metrics.ts';
+import { readOtlpLogs } from './logs.ts';
+import { readOtlpMetricPoints } from './metrics.ts';
 import { ProtobufReader } from './reader.ts';
-import { readSpans } from './traces.ts';
+import { readOtlpSpans } from './traces.ts';
 
 export const otlpSignals = ['logs', 'traces', 'metrics'] as const;
 export type OtlpSignal = (typeof otlpSignals)[number];
@@ -60,7 +60,7 @@ export function decodeOtlpRequest(
   encoding: Encoding,
   body: Uint8Array,
   nowMs: number,
-  budget = new ExpansionBudget(),
+  budget = new DecodedSizeBudget(),
 ): TelemetryBatch {
   checkValues(encoding, body);
   const { signal, isJson } = encoding;
@@ -75,14 +75,14 @@ export function decodeOtlpRequest(
       const schema = schemas.logs;
       const binary = isJson ? toBinary(schema, readJson(schema, body)) : body;
       const logs = orBad(`protobuf of ${schema.name}`, () =>
-        readLogs(asBuffer(binary), refused, nowMs, budget),
+        readOtlpLogs(asBuffer(binary), refused, nowMs, budget),
       );
       return { ...nothing, logs };
     }
     case 'traces':
-      return { ...nothing, spans: readSpans(message(schemas.traces), refused, nowMs, budget) };
+      return { ...nothing, spans: readOtlpSpans(message(schemas.traces), refused, nowMs, budget) };
     case 'metrics':
-      return { ...nothing, points: readPoints(message(schemas.metrics), refused, nowMs, budget) };
+      return { ...nothing, points: readOtlpMetricPoints(message(schemas.metrics), refused, nowMs, budget) };
   }
 }
 
@@ -101,7 +101,7 @@ function checkValues({ signal, isJson }: Encoding, body: Uint8Array): void {
   const count = isJson
     ? countJsonValues(body, valuesMax)
     : orBad(`protobuf of ${schema.name}`, () =>
-        countProtobufValues(new ProtobufReader(asBuffer(body)), schema, valuesMax, new ExpansionBudget()),
+        countProtobufValues(new ProtobufReader(asBuffer(body)), schema, valuesMax, new DecodedSizeBudget()),
       );
   if (count > valuesMax) throw tooLargeError(`it may have ${valuesMax} attributes, values and the like`);
 }
@@ -110,7 +110,7 @@ function readJson<Schema extends DescMessage>(schema: Schema, body: Uint8Array):
   return orBad(`JSON of ${schema.name}`, () => {
     if (!isUtf8(body)) throw new Error('it is not valid UTF-8');
     const value: JsonValue = JSON.parse(asBuffer(body).toString());
-    prepare(value, new ExpansionBudget());
+    prepare(value, new DecodedSizeBudget());
     return fromJson(schema, value, { ignoreUnknownFields: true });
   });
 }
@@ -119,7 +119,7 @@ function readJson<Schema extends DescMessage>(schema: Schema, body: Uint8Array):
 const hexLengths = Object.entries({ traceId: 32, spanId: 16, parentSpanId: 16 });
 
 /** Converts ids in place, and counts the records before they become messages. */
-function prepare(value: JsonValue, budget: ExpansionBudget): void {
+function prepare(value: JsonValue, budget: DecodedSizeBudget): void {
   if (typeof value !== 'object' || value === null) return;
   if (!Array.isArray(value)) {
     for (const [name, length] of hexLengths) {

@@ -7,7 +7,7 @@ import {
 } from '../gen/otlp_pb.js';
 import { RejectionCounts } from '../refusals.ts';
 import { logsRequest, nanoseconds, otlpAttributes, shopResource } from '../testing/messages.ts';
-import { readLogs } from './logs.ts';
+import { readOtlpLogs } from './logs.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
 
@@ -16,7 +16,7 @@ function read(record: MessageInitShape<typeof LogRecordSchema>, scope = '') {
   const resourceLogs = [{ resource: { attributes: otlpAttributes(shopResource) }, scopeLogs }];
   const request = create(ExportLogsServiceRequestSchema, { resourceLogs });
   const body = Buffer.from(toBinary(ExportLogsServiceRequestSchema, request));
-  const [first] = readLogs(body, new RejectionCounts(), nowMs);
+  const [first] = readOtlpLogs(body, new RejectionCounts(), nowMs);
   return { ...first, fields: JSON.parse(first?.fields ?? '{}') };
 }
 
@@ -79,7 +79,7 @@ it('reads a resource that follows its records, and replaces invalid UTF-8', () =
   const line = part({ scopeLogs: [{ logRecords: [{ body: text('a?b') }] }] });
   line[line.indexOf('?')] = 0xff;
   const both = Buffer.concat([line, part({ resource: { attributes: otlpAttributes(shopResource) } })]);
-  const records = readLogs(
+  const records = readOtlpLogs(
     Buffer.concat([Buffer.from([10, both.length]), both]),
     new RejectionCounts(),
     nowMs,
@@ -92,5 +92,5 @@ it('rejects a field whose length extends beyond its enclosing message', () => {
   const body = Buffer.from(logsRequest([...lines, { timeMs: nowMs, body: 'the secret of somebody else' }]));
   const name = body.indexOf(Buffer.from([10, 1, 97]));
   body[name + 1] = 30;
-  expect(() => readLogs(body, new RejectionCounts(), nowMs)).toThrow('a part is longer than its whole');
+  expect(() => readOtlpLogs(body, new RejectionCounts(), nowMs)).toThrow('a part is longer than its whole');
 });

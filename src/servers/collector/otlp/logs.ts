@@ -3,7 +3,7 @@ import { InstrumentationScopeSchema, ResourceSchema } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type LogLevelName, type LogRecord, logLevels, type TelemetrySource } from '../records.ts';
 import { type RejectionCounts, type RejectionReason, timestampRefusal } from '../refusals.ts';
-import { ExpansionBudget } from './budget.ts';
+import { DecodedSizeBudget } from './budget.ts';
 import { readAttribute, readAttributeValue, type StoredAttribute, toStoredAttribute } from './fields.ts';
 import { ProtobufReader } from './reader.ts';
 import { attributeTextOf, telemetrySourceOf, validId } from './values.ts';
@@ -19,15 +19,15 @@ interface Common {
   readonly source: TelemetrySource;
   readonly scope: StoredAttribute | undefined;
   readonly nowMs: number;
-  readonly budget: ExpansionBudget;
+  readonly budget: DecodedSizeBudget;
 }
 
 /** The log records of an ExportLogsServiceRequest that can be stored; the others are counted in `refused`. */
-export function readLogs(
+export function readOtlpLogs(
   body: Buffer,
   refused: RejectionCounts,
   nowMs: number,
-  budget = new ExpansionBudget(),
+  budget = new DecodedSizeBudget(),
 ): LogRecord[] {
   const records: LogRecord[] = [];
   const reader = new ProtobufReader(body);

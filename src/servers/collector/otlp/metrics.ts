@@ -10,7 +10,7 @@ import { limits } from '../limits.ts';
 import type { MetricSeries, PointRecord, SeriesKind, TelemetrySource } from '../records.ts';
 import { type RejectionCounts, type RejectionReason, timestampRefusal } from '../refusals.ts';
 import { explicitBuckets, exponentialBuckets } from './buckets.ts';
-import type { ExpansionBudget } from './budget.ts';
+import type { DecodedSizeBudget } from './budget.ts';
 import {
   boundedJson,
   nanosecondsToMs,
@@ -23,11 +23,11 @@ import {
 const noValueFlag = 1;
 
 /** The points of a request that can be stored; the others are counted in `refused`. */
-export function readPoints(
+export function readOtlpMetricPoints(
   request: ExportMetricsServiceRequest,
   refused: RejectionCounts,
   nowMs: number,
-  budget: ExpansionBudget,
+  budget: DecodedSizeBudget,
 ): PointRecord[] {
   const records: PointRecord[] = [];
   chargePoints(request, budget);
@@ -54,7 +54,7 @@ export function readPoints(
 }
 
 /** Charges for the whole request before the first bucket is formatted, which is the costly part. */
-function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: ExpansionBudget): void {
+function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: DecodedSizeBudget): void {
   for (const { metrics } of resourceMetrics.flatMap(({ scopeMetrics }) => scopeMetrics)) {
     for (const { name, unit, data } of metrics) {
       const points = data.value?.dataPoints ?? [];

@@ -11,7 +11,7 @@ import {
   ExportTraceServiceResponseSchema,
   FailureSchema,
 } from '../gen/otlp_pb.js';
-import type { StoreResult } from '../store/thread.ts';
+import type { TelemetryStoreResult } from '../store/thread.ts';
 import type { OtlpSignal } from './decode.ts';
 
 export const contentTypes = { json: 'application/json', protobuf: 'application/x-protobuf' } as const;
@@ -20,7 +20,7 @@ export const contentTypes = { json: 'application/json', protobuf: 'application/x
 export function encodeSuccessResponse(
   signal: OtlpSignal,
   isJson: boolean,
-  { refused, message }: StoreResult,
+  { refused, message }: TelemetryStoreResult,
 ): string | Buffer {
   const rejected = BigInt(refused.reduce((total, [, count]) => total + count, 0));
   // The field is unset if all records were accepted, because clients treat any value as a partial success.

@@ -2,15 +2,15 @@ import { type ExportTraceServiceRequest, type Span, StatusCode } from '../gen/ot
 import { limits } from '../limits.ts';
 import { type SpanRecord, spanKinds, type TelemetrySource } from '../records.ts';
 import { type RejectionCounts, timestampRefusal } from '../refusals.ts';
-import type { ExpansionBudget } from './budget.ts';
+import type { DecodedSizeBudget } from './budget.ts';
 import { boundedJson, telemetrySourceOf, toJsonAttributes, validId } from './values.ts';
 
 /** The spans of a request that can be stored; the others are counted in `refused`. */
-export function readSpans(
+export function readOtlpSpans(
   request: ExportTraceServiceRequest,
   refused: RejectionCounts,
   nowMs: number,
-  budget: ExpansionBudget,
+  budget: DecodedSizeBudget,
 ): SpanRecord[] {
   const records: SpanRecord[] = [];
   for (const { resource, scopeSpans } of request.resourceSpans) {
@@ -32,7 +32,7 @@ function readSpan(
   scope: string,
   source: TelemetrySource,
   nowMs: number,
-  budget: ExpansionBudget,
+  budget: DecodedSizeBudget,
 ) {
   const traceId = validId(span.traceId, 16);
   const spanId = validId(span.spanId, 8);

@@ -1,7 +1,7 @@
 import type { AnyValue, KeyValue, Resource } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import type { TelemetrySource } from '../records.ts';
-import type { ExpansionBudget } from './budget.ts';
+import type { DecodedSizeBudget } from './budget.ts';
 
 /** An attribute value in its JSON form. */
 export type JsonAttribute = string | number | boolean | null | readonly JsonAttribute[] | JsonAttributes;
@@ -69,7 +69,7 @@ const named = ['service.name', 'service.instance.id'];
 
 export function telemetrySourceOf(
   resource: Resource | undefined,
-  budget: ExpansionBudget,
+  budget: DecodedSizeBudget,
 ): TelemetrySource {
   const fields = toJsonAttributes(resource?.attributes ?? []);
   const service = attributeTextOf(fields['service.name'] ?? 'unknown_service');

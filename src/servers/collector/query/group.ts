@@ -1,6 +1,6 @@
 import { type Distribution, DistributionSum } from '../core/distribution.ts';
 import type { CounterIncrease, SeriesReading } from '../core/growth.ts';
-import type { TimeSteps } from '../core/steps.ts';
+import type { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import type { SeriesKind } from '../records.ts';
 import type { Aggregation, SeriesQuery } from './series-query.ts';
@@ -16,7 +16,7 @@ export interface SeriesGroupResult {
 /** A group of series that are aggregated into one. */
 export class SeriesGroup {
   readonly #values: readonly string[];
-  readonly #steps: TimeSteps;
+  readonly #steps: ChartTimeSteps;
   readonly #mixtures: (DistributionSum | undefined)[] = [];
   /** The last value of each series in each step. */
   readonly #last: number[][] = [];
@@ -25,7 +25,7 @@ export class SeriesGroup {
   readonly #ends: { readonly lastMs: number; readonly gapMs: number | undefined }[] = [];
 
   /** `values` holds the attribute values that its series share, one for each name in `by`. */
-  constructor(values: readonly string[], steps: TimeSteps) {
+  constructor(values: readonly string[], steps: ChartTimeSteps) {
     this.#values = values;
     this.#steps = steps;
   }

@@ -1,7 +1,7 @@
-import { TimeSteps } from '../core/steps.ts';
+import { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import { type LogLevelName, logLevels } from '../records.ts';
-import { lowestId, recordIdLayout } from '../store/record-id.ts';
+import { lowestRecordId, recordIdLayout } from '../store/record-id.ts';
 import type { TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { indexedTerms, isSelected, type LogFilter } from './log-filter.ts';
 import type { TimeRange } from './query-string.ts';
@@ -31,7 +31,7 @@ export interface LogCounts {
 export type ValueCounts = readonly (readonly [value: string, count: number])[];
 
 export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRange): LogCounts {
-  const steps = new TimeSteps(query.fromMs, query.toMs, stepFor(query.toMs - query.fromMs));
+  const steps = new ChartTimeSteps(query.fromMs, query.toMs, stepFor(query.toMs - query.fromMs));
   const { startMs, stepMs, timesMs } = steps;
   const histogram: Partial<Record<LogLevelName, number[]>> = {};
   const facets = { levels: new Map(), services: new Map(), instances: new Map() };
@@ -83,7 +83,7 @@ export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRang
 function countSlice(
   slice: TelemetryFileReader,
   match: string | undefined,
-  { startMs, endMs, stepMs }: TimeSteps,
+  { startMs, endMs, stepMs }: ChartTimeSteps,
 ) {
   const { epochMs } = slice;
   if (match === undefined) {
@@ -99,7 +99,7 @@ function countSlice(
     `SELECT (rowid / ${recordIdLayout.perMs} + ?) / ? * ${perPlace} + rowid % ${perPlace} AS counted,
        count(*) AS count
      FROM logs_text WHERE logs_text MATCH ? AND rowid >= ? AND rowid < ? GROUP BY 1`,
-    ...[epochMs, stepMs, match, lowestId(startMs, epochMs), lowestId(endMs, epochMs)],
+    ...[epochMs, stepMs, match, lowestRecordId(startMs, epochMs), lowestRecordId(endMs, epochMs)],
   );
   return { slice, rows };
 }

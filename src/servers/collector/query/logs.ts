@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import type { JsonAttributes } from '../otlp/values.ts';
 import { type LogLevelName, logLevels } from '../records.ts';
-import { idEpochOf, lowestId, timeOfId } from '../store/record-id.ts';
+import { idEpochOf, lowestRecordId, timeOfRecordId } from '../store/record-id.ts';
 import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { indexedTerms, type LogFilter } from './log-filter.ts';
 import { type OriginCondition, originCondition } from './origins.ts';
@@ -78,8 +78,8 @@ function searchSlice(
   last: Found | undefined,
 ): Found[] {
   const { epochMs, startMs } = slice;
-  const low = lowestId(Math.max(query.fromMs, last?.record.timeMs ?? 0), epochMs);
-  const high = Math.min(lowestId(query.toMs, epochMs), endBefore(query.after, slice));
+  const low = lowestRecordId(Math.max(query.fromMs, last?.record.timeMs ?? 0), epochMs);
+  const high = Math.min(lowestRecordId(query.toMs, epochMs), endBefore(query.after, slice));
   const condition = originCondition(slice, query, query.levels);
   if (low >= high || condition === undefined) return [];
   const match = fullTextQueryOf(indexedTerms(query));
@@ -109,8 +109,8 @@ function searchSlice(
 function endBefore(after: PageCursor | undefined, { startMs, epochMs }: TelemetryFileReader): number {
   if (after === undefined) return Number.MAX_SAFE_INTEGER;
   if (after.sliceMs === startMs) return after.id;
-  const timeMs = timeOfId(after.id, idEpochOf(after.sliceMs));
-  return lowestId(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
+  const timeMs = timeOfRecordId(after.id, idEpochOf(after.sliceMs));
+  return lowestRecordId(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
 }
 
 /** Scans without search terms. It reads only the steps that have a matching source. */
@@ -126,7 +126,7 @@ function* scan(
     return;
   }
   let missing = limit;
-  const stepOf = (id: number): number => Math.floor(timeOfId(id, slice.epochMs) / limits.countStepMs);
+  const stepOf = (id: number): number => Math.floor(timeOfRecordId(id, slice.epochMs) / limits.countStepMs);
   const steps = slice.all(
     `SELECT DISTINCT step FROM log_counts WHERE step BETWEEN ? AND ?
        ${condition('origin')} ORDER BY step DESC`,
@@ -134,8 +134,8 @@ function* scan(
   );
   for (const { step } of steps) {
     const startMs = Number(step) * limits.countStepMs;
-    const from = Math.max(low, lowestId(startMs, slice.epochMs));
-    const to = Math.min(high, lowestId(startMs + limits.countStepMs, slice.epochMs));
+    const from = Math.max(low, lowestRecordId(startMs, slice.epochMs));
+    const to = Math.min(high, lowestRecordId(startMs + limits.countStepMs, slice.epochMs));
     for (const row of slice.each(page, from, to, missing)) {
       missing -= 1;
       yield row;
@@ -147,7 +147,7 @@ function* scan(
 export function logFromRow(row: SqliteRow, slice: TelemetryFileReader): FoundLog {
   const { service, instance, mark } = slice.originOf(Number(row.id));
   return {
-    timeMs: timeOfId(Number(row.id), slice.epochMs),
+    timeMs: timeOfRecordId(Number(row.id), slice.epochMs),
     level: logLevels[mark] ?? 'unset',
     service,
     instance,

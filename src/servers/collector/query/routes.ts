@@ -4,7 +4,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { queueFullError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { logLevels } from '../records.ts';
-import type { TailStreams } from '../tail/streams.ts';
+import type { LiveTailStreams } from '../tail/streams.ts';
 import { type LogFilter, logPredicateOf } from './log-filter.ts';
 import type { PageCursor, PageQuery } from './logs.ts';
 import { chartStepOf, invalidQueryError, QueryString } from './query-string.ts';
@@ -14,7 +14,7 @@ import type { TraceQuery } from './traces.ts';
 
 export interface QueryOptions {
   readonly reader: QueryThread;
-  readonly tails: TailStreams;
+  readonly tails: LiveTailStreams;
   readonly clock: Clock;
   readonly requireKey: onRequestHookHandler;
 }

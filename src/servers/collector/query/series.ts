@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Distribution, subtractDistribution } from '../core/distribution.ts';
 import { type CounterIncrease, counterIncreasesOf, type SeriesReading } from '../core/growth.ts';
-import { TimeSteps } from '../core/steps.ts';
+import { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import type { StoredBucket } from '../otlp/buckets.ts';
 import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
@@ -33,7 +33,7 @@ interface Line extends Pick<MetricSeries, 'kind' | 'unit' | 'isDelta'> {
 
 /** A metric over time: one line for each group of its series. */
 export function findSeries(archive: TelemetryArchive, query: SeriesQuery): SeriesResult {
-  const steps = new TimeSteps(query.fromMs, query.toMs, query.stepMs);
+  const steps = new ChartTimeSteps(query.fromMs, query.toMs, query.stepMs);
   const lines = new Map<string, Line>();
 
   let left: number = limits.pointsMax;
@@ -84,7 +84,10 @@ export function findSeries(archive: TelemetryArchive, query: SeriesQuery): Serie
   };
 }
 
-function growthIn({ isDelta, readings }: Line, steps: TimeSteps): Iterable<CounterIncrease<Distribution>> {
+function growthIn(
+  { isDelta, readings }: Line,
+  steps: ChartTimeSteps,
+): Iterable<CounterIncrease<Distribution>> {
   if (!isDelta)
     return counterIncreasesOf(readings, steps.startMs - limits.pointGapMs, subtractDistribution);
   return readings.map(({ startMs, timeMs, value }) => ({ fromMs: startMs || timeMs, toMs: timeMs, value }));
@@ -94,7 +97,7 @@ function growthIn({ isDelta, readings }: Line, steps: TimeSteps): Iterable<Count
 function linesIn(
   slice: TelemetryFileReader,
   query: SeriesQuery,
-  steps: TimeSteps,
+  steps: ChartTimeSteps,
   counted: (points: number) => void,
 ): [string, Line][] {
   const sources = slice.sourcesOf(query);
@@ -139,7 +142,7 @@ function readingsOf(
   slice: TelemetryFileReader,
   series: number,
   isDelta: boolean,
-  { startMs, endMs, stepMs }: TimeSteps,
+  { startMs, endMs, stepMs }: ChartTimeSteps,
 ): SeriesReading<Distribution>[] {
   const gapMs = limits.pointGapMs;
   const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];

@@ -5,7 +5,7 @@ import { countLogs } from './log-counts.ts';
 import { findLogs } from './logs.ts';
 import { findSeries } from './series.ts';
 import { findTrace, findTraces } from './traces.ts';
-import { findUnshipped } from './unshipped.ts';
+import { findUnshippedLogs } from './unshipped.ts';
 
 /** The queries that the reader thread runs. */
 export const queryHandlers = {
@@ -16,7 +16,7 @@ export const queryHandlers = {
   series: findSeries,
   metrics: findMetrics,
   instances: findInstances,
-  unshipped: findUnshipped,
+  unshipped: findUnshippedLogs,
   /** Closes removed slices. */
   refresh: (archive: TelemetryArchive) => void archive.refresh(),
 } as const;
@@ -30,9 +30,9 @@ export interface QueryRequest {
 }
 
 /** A slice cannot be read. */
-export interface QueryNotice {
+export interface UnreadableSliceNotice {
   readonly startMs: number;
   readonly error: string;
 }
 
-export type QueryThread = WorkerThreadClient<QueryRequest, QueryNotice>;
+export type QueryThread = WorkerThreadClient<QueryRequest, UnreadableSliceNotice>;

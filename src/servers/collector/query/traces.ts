@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
 import { spanKinds } from '../records.ts';
-import { lowestId, recordIdLayout } from '../store/record-id.ts';
+import { lowestRecordId, recordIdLayout } from '../store/record-id.ts';
 import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { idToHex, type PageCursor, type PageQuery } from './logs.ts';
 import { originCondition } from './origins.ts';
@@ -107,7 +107,10 @@ function tracesIn(
   const rows = slice.each(
     `SELECT id, trace, ${fields} FROM spans WHERE id >= ? AND id < ? ${condition('id')} ${failed}
        AND duration_us BETWEEN ? AND ? AND instr(lower(name), lower(?)) > 0 ORDER BY id DESC`,
-    ...[lowestId(query.fromMs, slice.epochMs), Math.min(lowestId(query.toMs, slice.epochMs), end)],
+    ...[
+      lowestRecordId(query.fromMs, slice.epochMs),
+      Math.min(lowestRecordId(query.toMs, slice.epochMs), end),
+    ],
     ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, query.name],
   );
   const found = new Map<string, PageCursor>();

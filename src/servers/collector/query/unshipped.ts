@@ -15,7 +15,7 @@ export interface UnshippedLogs {
 }
 
 /** Returns the next records after the cursor, from the oldest slice that has any. */
-export function findUnshipped(archive: TelemetryArchive, given: ShippingCursor): UnshippedLogs {
+export function findUnshippedLogs(archive: TelemetryArchive, given: ShippingCursor): UnshippedLogs {
   const starts = archive.refresh().map(String);
   const cursor = Object.fromEntries(Object.entries(given).filter(([start]) => starts.includes(start)));
   const after = (slice: TelemetryFileReader, count: number) =>

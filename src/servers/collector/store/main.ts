@@ -1,14 +1,19 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { ExpansionBudget } from '../otlp/budget.ts';
+import { DecodedSizeBudget } from '../otlp/budget.ts';
 import { decodeOtlpRequest, decompressBody } from '../otlp/decode.ts';
 import { type LogPredicate, logPredicateOf } from '../query/log-filter.ts';
 import { countRecords, type TelemetryBatch } from '../records.ts';
 import type { RejectionCounts } from '../refusals.ts';
 import { serializeError, type ThreadReply, type ThreadRequest } from '../thread.ts';
 import { tailBatchOf } from './tails.ts';
-import type { StoreNotice, StoreOptions, StoreRequest, StoreResult } from './thread.ts';
+import type {
+  TelemetryStoreNotice,
+  TelemetryStoreOptions,
+  TelemetryStoreRequest,
+  TelemetryStoreResult,
+} from './thread.ts';
 import { TelemetryWriter } from './writer.ts';
 
 /**
@@ -16,9 +21,9 @@ import { TelemetryWriter } from './writer.ts';
  * so throughput rises with load. Each is acknowledged once it is in the file.
  */
 const channel = must(parentPort, 'a channel to the main thread');
-const { nowMs: startMs, ...options } = workerData as StoreOptions;
+const { nowMs: startMs, ...options } = workerData as TelemetryStoreOptions;
 const reply = (message: ThreadReply): void => channel.postMessage(message);
-const notify = (notice: StoreNotice): void => channel.postMessage({ notice });
+const notify = (notice: TelemetryStoreNotice): void => channel.postMessage({ notice });
 
 const writer = new TelemetryWriter(options, startMs, notify);
 /** The filter of each live tail. */
@@ -29,12 +34,12 @@ interface Taken {
   readonly batch: TelemetryBatch;
 }
 
-channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
+channel.on('message', (first: ThreadRequest<TelemetryStoreRequest> | 'end') => {
   const taken: Taken[] = [];
   let bytes = 0;
   let records = 0;
   let nowMs = 0;
-  let next: ThreadRequest<StoreRequest> | 'end' | undefined = first;
+  let next: ThreadRequest<TelemetryStoreRequest> | 'end' | undefined = first;
   while (next !== undefined && next !== 'end') {
     const { id, input } = next;
     if (input.kind === 'tail') {
@@ -45,7 +50,7 @@ channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
       nowMs = input.nowMs;
       try {
         const body = decompressBody(input.raw);
-        const budget = new ExpansionBudget();
+        const budget = new DecodedSizeBudget();
         bytes += body.length;
         const batch = decodeOtlpRequest(input.raw, body, nowMs, budget);
         bytes += Math.max(0, budget.chars - body.length);
@@ -86,7 +91,7 @@ function store(taken: readonly Taken[], nowMs: number): void {
 }
 
 /** `beyond` counts the records that exceeded the store's limits. */
-function outcomeOf(batch: TelemetryBatch, beyond: RejectionCounts): StoreResult {
+function outcomeOf(batch: TelemetryBatch, beyond: RejectionCounts): TelemetryStoreResult {
   const { refused } = batch;
   const stored = countRecords(batch) - beyond.total;
   for (const [reason, count] of beyond.counts) refused.add(reason, count);

@@ -22,12 +22,12 @@ export function idEpochOf(startMs: number): number {
   return startMs - limits.behindMs - limits.aheadMs;
 }
 
-export function timeOfId(id: number, epochMs: number): number {
+export function timeOfRecordId(id: number, epochMs: number): number {
   return Math.floor(id / recordIdLayout.perMs) + epochMs;
 }
 
 /** The lowest id that a time can have. */
-export function lowestId(timeMs: number, epochMs: number): number {
+export function lowestRecordId(timeMs: number, epochMs: number): number {
   return Math.max(0, timeMs - epochMs) * recordIdLayout.perMs;
 }
 

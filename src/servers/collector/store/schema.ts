@@ -52,7 +52,7 @@ export const telemetrySchemaSql = `
  * Additions to the schema, applied to new slices and to those of the previous release. That release can still
  * read them afterwards.
  */
-export const schemaAdditions = `
+export const schemaAdditionsSql = `
   -- Ids follow the senders' clocks, so a cursor needs the order of arrival.
   CREATE TABLE log_order (seq INTEGER PRIMARY KEY, id INTEGER);
   INSERT INTO log_order SELECT id, id FROM logs;

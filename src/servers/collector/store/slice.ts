@@ -13,7 +13,7 @@ import type {
 import { RejectionCounts, type RejectionReason } from '../refusals.ts';
 import { sliceBytesOf, slicePathOf } from './folder.ts';
 import { idEpochOf, RecordIdAllocator, recordIdLayout } from './record-id.ts';
-import { schemaAdditions, schemaVersion, telemetrySchemaSql } from './schema.ts';
+import { schemaAdditionsSql, schemaVersion, telemetrySchemaSql } from './schema.ts';
 
 type Statements = Readonly<Record<keyof typeof statements, StatementSync>>;
 
@@ -92,7 +92,7 @@ export class TelemetryFileWriter {
     if (version === 0) database.exec(`BEGIN; ${telemetrySchemaSql} COMMIT;`);
     else if (version !== schemaVersion) throw new Error(`It has the version ${version}.`);
     const isCurrent = database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").get();
-    if (isCurrent === undefined) database.exec(`BEGIN; ${schemaAdditions} COMMIT;`);
+    if (isCurrent === undefined) database.exec(`BEGIN; ${schemaAdditionsSql} COMMIT;`);
   }
 
   #insert(batches: readonly TelemetryBatch[]): RejectionCounts[] {

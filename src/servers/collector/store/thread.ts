@@ -3,15 +3,15 @@ import type { LogFilter } from '../query/log-filter.ts';
 import type { FoundLog } from '../query/logs.ts';
 import type { RejectionReason } from '../refusals.ts';
 import type { WorkerThreadClient } from '../thread.ts';
-import type { WriterEvent, WriterOptions } from './writer.ts';
+import type { TelemetryWriterEvent, TelemetryWriterOptions } from './writer.ts';
 
 /** The options of the writer thread. */
-export interface StoreOptions extends WriterOptions {
+export interface TelemetryStoreOptions extends TelemetryWriterOptions {
   readonly nowMs: number;
 }
 
 /** Requests to the writer thread. It has no clock, so the requests carry the time. */
-export type StoreRequest =
+export type TelemetryStoreRequest =
   | {
       readonly kind: 'store';
       readonly raw: RawRequest;
@@ -22,7 +22,7 @@ export type StoreRequest =
   | { readonly kind: 'tail'; readonly tail: number; readonly filter: LogFilter | undefined };
 
 /** The outcome of a request, once its records are in the file. */
-export interface StoreResult {
+export interface TelemetryStoreResult {
   readonly stored: number;
   readonly refused: readonly (readonly [RejectionReason, number])[];
   /** One sentence; empty when nothing was refused. */
@@ -30,12 +30,14 @@ export interface StoreResult {
 }
 
 /** New log records for a live tail. */
-export interface TailBatch {
+export interface LiveTailBatch {
   readonly records: readonly FoundLog[];
   /** The number of matching records that were omitted because of the limit. */
   readonly left: number;
 }
 
-export type StoreNotice = WriterEvent | ({ readonly type: 'tail'; readonly tail: number } & TailBatch);
+export type TelemetryStoreNotice =
+  | TelemetryWriterEvent
+  | ({ readonly type: 'tail'; readonly tail: number } & LiveTailBatch);
 
-export type StoreThread = WorkerThreadClient<StoreRequest, StoreNotice>;
+export type TelemetryStoreThread = WorkerThreadClient<TelemetryStoreRequest, TelemetryStoreNotice>;

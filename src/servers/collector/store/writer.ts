@@ -6,7 +6,7 @@ import { freeDiskBytes, listSliceStarts, makeFolder, removeSlice, sliceBytesOf }
 import { TelemetryFileWriter } from './slice.ts';
 import { sqliteFailure } from './sqlite-failure.ts';
 
-export interface WriterOptions {
+export interface TelemetryWriterOptions {
   readonly folder: string;
   /** The disk budget of all slices together. */
   readonly bytesMax: number;
@@ -15,7 +15,7 @@ export interface WriterOptions {
   readonly headroomBytes?: number | undefined;
 }
 
-export type WriterEvent =
+export type TelemetryWriterEvent =
   /** A slice was removed. All of its records arrived before `endMs`. */
   | { readonly type: 'dropped'; readonly why: DropReason; readonly startMs: number; readonly endMs: number }
   /** A slice cannot be written to any more; another one was begun. */
@@ -25,8 +25,8 @@ export type DropReason = 'age' | 'budget' | 'full-disk';
 
 /** Writes to the latest slice, rotates slices, and deletes the oldest. */
 export class TelemetryWriter {
-  readonly #options: WriterOptions;
-  readonly #observe: (event: WriterEvent) => void;
+  readonly #options: TelemetryWriterOptions;
+  readonly #observe: (event: TelemetryWriterEvent) => void;
   /** Bytes of the slices that are not written to, the oldest first. */
   readonly #closed = new Map<number, number>();
   /** Undefined before the first write, and when the disk had no room for a new one. */
@@ -34,7 +34,11 @@ export class TelemetryWriter {
   /** The slice has reached its limit of instances or series. */
   #isAtCardinalityLimit = false;
 
-  constructor(options: WriterOptions, nowMs: number, observe: (event: WriterEvent) => void) {
+  constructor(
+    options: TelemetryWriterOptions,
+    nowMs: number,
+    observe: (event: TelemetryWriterEvent) => void,
+  ) {
     this.#options = options;
     this.#observe = observe;
     const { folder } = options;

@@ -5,21 +5,21 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { queueFullError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { LogFilter } from '../query/log-filter.ts';
-import type { StoreThread, TailBatch } from '../store/thread.ts';
+import type { LiveTailBatch, TelemetryStoreThread } from '../store/thread.ts';
 
 /**
  * Streams incoming log records as server-sent events. A client that does not keep up is notified and
  * disconnected, so that it delays no other.
  */
-export class TailStreams {
-  readonly #store: StoreThread;
+export class LiveTailStreams {
+  readonly #store: TelemetryStoreThread;
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #open = new Map<number, ServerResponse>();
   #count = 0;
   #keepAlive: Timer | undefined;
 
-  constructor(store: StoreThread, clock: Clock, log: Logger) {
+  constructor(store: TelemetryStoreThread, clock: Clock, log: Logger) {
     this.#store = store;
     this.#clock = clock;
     this.#log = log;
@@ -38,7 +38,7 @@ export class TailStreams {
     if (this.#keepAlive === undefined) this.#scheduleKeepAlive();
   }
 
-  deliver(tail: number, { records, left }: TailBatch): void {
+  deliver(tail: number, { records, left }: LiveTailBatch): void {
     const response = this.#open.get(tail);
     if (response === undefined) return;
     if (response.writableLength > limits.tailUnreadBytesMax) {

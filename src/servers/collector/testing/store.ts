@@ -5,18 +5,22 @@ import { decodeOtlpRequest, type OtlpSignal } from '../otlp/decode.ts';
 import { TelemetryArchive } from '../query/archive.ts';
 import type { LogQuery } from '../query/logs.ts';
 import type { TelemetryBatch } from '../records.ts';
-import { TelemetryWriter, type WriterEvent, type WriterOptions } from '../store/writer.ts';
+import {
+  TelemetryWriter,
+  type TelemetryWriterEvent,
+  type TelemetryWriterOptions,
+} from '../store/writer.ts';
 
 /** A store in a folder of its own, written and read without threads. */
 export class StoreUnderTest {
   readonly folder: string;
-  readonly events: WriterEvent[] = [];
+  readonly events: TelemetryWriterEvent[] = [];
   readonly damaged: number[] = [];
   readonly archive: TelemetryArchive;
-  readonly #options: WriterOptions;
+  readonly #options: TelemetryWriterOptions;
   #writer: TelemetryWriter | undefined;
 
-  constructor(options: Partial<WriterOptions> = {}) {
+  constructor(options: Partial<TelemetryWriterOptions> = {}) {
     this.folder = options.folder ?? mkdtempSync(path.join(tmpdir(), 'holdfast-store-'));
     this.archive = new TelemetryArchive(this.folder, (startMs) => this.damaged.push(startMs));
     this.#options = {

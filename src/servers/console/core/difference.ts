@@ -1,10 +1,14 @@
 import type { ConsoleTables, RowsByKey, TableName, TablesDelta } from '../wire.ts';
 
-export const emptyTables: ConsoleTables = { instances: {}, services: {}, edges: {}, marks: {} };
-const names = Object.keys(emptyTables) as readonly TableName[];
+export const emptyConsoleTables: ConsoleTables = { instances: {}, services: {}, edges: {}, marks: {} };
+const names = Object.keys(emptyConsoleTables) as readonly TableName[];
 
 /** Computes the delta between two states of the tables. */
-export function deltaBetween(earlier: ConsoleTables, later: ConsoleTables, atMs: number): TablesDelta {
+export function tablesDeltaBetween(
+  earlier: ConsoleTables,
+  later: ConsoleTables,
+  atMs: number,
+): TablesDelta {
   const set: Partial<Record<TableName, RowsByKey<unknown>>> = {};
   const gone: Partial<Record<TableName, string[]>> = {};
   for (const name of names) {

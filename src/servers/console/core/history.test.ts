@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import type { ConsoleTables, InstanceRow, ServiceRow } from '../wire.ts';
-import { applyDelta, emptyTables } from './difference.ts';
+import { applyDelta, emptyConsoleTables } from './difference.ts';
 import { SnapshotHistory } from './history.ts';
 
 const tables = (state: string, cpu: number, perS: number): ConsoleTables => ({
-  ...emptyTables,
+  ...emptyConsoleTables,
   instances: { 'a-1': { instance: 'a-1', state, cpu, doubts: [] } as unknown as InstanceRow },
   services: { a: { service: 'a', perS } as ServiceRow },
 });
@@ -16,7 +16,7 @@ function replayed(history: SnapshotHistory): (readonly [number, ConsoleTables])[
   if (past === undefined) return [];
   const moments: (readonly [number, ConsoleTables])[] = [[past.atMs, past.tables]];
   for (const delta of past.deltas)
-    moments.push([delta.atMs, applyDelta(moments.at(-1)?.[1] ?? emptyTables, delta)]);
+    moments.push([delta.atMs, applyDelta(moments.at(-1)?.[1] ?? emptyConsoleTables, delta)]);
   return moments;
 }
 
@@ -46,6 +46,6 @@ it('drops history beyond the retention period, and keeps the state at the cutoff
 it('replays the removal of a row', () => {
   const history = new SnapshotHistory();
   history.add(0, tables('ready', 0, 1));
-  history.add(1_000, emptyTables);
-  expect(replayed(history).at(-1)?.[1]).toEqual(emptyTables);
+  history.add(1_000, emptyConsoleTables);
+  expect(replayed(history).at(-1)?.[1]).toEqual(emptyConsoleTables);
 });

@@ -2,10 +2,10 @@ import { limits } from '../limits.ts';
 import type { ConsoleTables, RecentHistory, TablesDelta } from '../wire.ts';
 import {
   applyDelta,
-  deltaBetween,
-  emptyTables,
+  emptyConsoleTables,
   hasInstanceStateChanged,
   isEmptyDelta,
+  tablesDeltaBetween,
 } from './difference.ts';
 
 /**
@@ -15,7 +15,7 @@ import {
  */
 export class SnapshotHistory {
   #first: { readonly atMs: number; readonly tables: ConsoleTables } | undefined;
-  #last: ConsoleTables = emptyTables;
+  #last: ConsoleTables = emptyConsoleTables;
   #wholeAtMs = Number.NEGATIVE_INFINITY;
   readonly #deltas: { readonly delta: TablesDelta; readonly bytes: number }[] = [];
   #bytes = 0;
@@ -30,7 +30,7 @@ export class SnapshotHistory {
       atMs - this.#wholeAtMs >= limits.historyStepMs || hasInstanceStateChanged(this.#last, tables);
     if (isWhole) this.#wholeAtMs = atMs;
     const kept = isWhole ? tables : { ...this.#last, services: tables.services, marks: tables.marks };
-    const delta = deltaBetween(this.#last, kept, atMs);
+    const delta = tablesDeltaBetween(this.#last, kept, atMs);
     this.#last = kept;
     if (isEmptyDelta(delta)) return;
     const bytes = JSON.stringify(delta).length;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { must } from '../../../foundation/std/index.ts';
 import { DistributionSum } from '../../collector/core/distribution.ts';
-import { activityBetween, type MetricsSnapshot, parseSnapshot } from './metrics-snapshot.ts';
+import { activityBetween, type MetricsSnapshot, parseMetricsSnapshot } from './metrics-snapshot.ts';
 
 /** The metrics text of a service with `quick` responses below 10 ms and `slow` ones above. */
 const text = (quick: number, slow: number, more = ''): string => `
@@ -32,7 +32,7 @@ no metric at all
 ${more}`;
 
 const toldBy = (quick: number, slow: number, atMs: number): MetricsSnapshot =>
-  must(parseSnapshot(text(quick, slow), atMs), 'metrics');
+  must(parseMetricsSnapshot(text(quick, slow), atMs), 'metrics');
 
 it('sums counters across their series, and parses the protocol metrics', () => {
   const told = toldBy(90, 5, 1_000);

@@ -3,7 +3,7 @@ import {
   type HistogramBucket,
   subtractDistribution,
 } from '../../collector/core/distribution.ts';
-import { type PrometheusSample, parseSamples } from './samples.ts';
+import { type PrometheusSample, parsePrometheusSamples } from './samples.ts';
 
 /** Request counts and their latency distribution, in seconds. */
 export interface RequestStats {
@@ -52,7 +52,7 @@ const prefixes = [
  * Returns undefined if the text has none of Holdfast's metrics, as when a third-party program returns its own
  * metrics or an HTML page.
  */
-export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | undefined {
+export function parseMetricsSnapshot(text: string, atMs: number): MetricsSnapshot | undefined {
   let isKnown = false;
   const served = new HistogramSum();
   const calls = new Map<string, HistogramSum>();
@@ -62,7 +62,7 @@ export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | und
   let cpuS = 0;
   let memoryBytes: number | null = null;
   let loopDelayMs: number | null = null;
-  for (const { name, labels, value } of parseSamples(text, prefixes)) {
+  for (const { name, labels, value } of parsePrometheusSamples(text, prefixes)) {
     isKnown = true;
     if (name.includes('_duration_seconds_')) {
       const { server_address: called } = labels;

@@ -13,7 +13,10 @@ const escapes: Readonly<Record<string, string>> = { n: '\n' };
  * Parses the samples whose names have one of the given prefixes, from Prometheus' text format, version 0.0.4.
  * Other lines are skipped.
  */
-export function* parseSamples(text: string, prefixes: readonly string[]): Generator<PrometheusSample> {
+export function* parsePrometheusSamples(
+  text: string,
+  prefixes: readonly string[],
+): Generator<PrometheusSample> {
   for (let from = 0; from < text.length; ) {
     const end = text.indexOf('\n', from);
     const to = end < 0 ? text.length : end;

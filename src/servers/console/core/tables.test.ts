@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
 import type { ProcessRow } from '../../../operations/control/index.ts';
 import type { InstanceActivity } from './metrics-snapshot.ts';
-import { buildConsoleTables, type Scrape } from './tables.ts';
+import { buildConsoleTables, type MetricsScrape } from './tables.ts';
 
 const row = (instance: string, more: Partial<ProcessRow> = {}): ProcessRow => ({
   role: 'service',
@@ -61,7 +61,7 @@ function doneBy(services: readonly string[]): InstanceActivity {
   };
 }
 
-const look = (upstreams: UpstreamState[], more: Partial<Scrape> = {}): Scrape => ({
+const look = (upstreams: UpstreamState[], more: Partial<MetricsScrape> = {}): MetricsScrape => ({
   pid: 1,
   atMs: 1_000,
   snapshot: undefined,

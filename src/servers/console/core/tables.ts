@@ -4,9 +4,9 @@ import type { ProcessRow } from '../../../operations/control/index.ts';
 import { DistributionSum } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
 import type {
+  CallEdgeRow,
   CallerWarning,
   ConsoleTables,
-  EdgeRow,
   InstanceRow,
   ServiceRow,
   TrafficStats,
@@ -18,7 +18,7 @@ import { isPlatformServer, serviceNamesOf } from './services.ts';
 const all = '*';
 
 /** The last scrape of an instance, and its activity since the previous one. */
-export interface Scrape {
+export interface MetricsScrape {
   /** Identifies the scraped process: the metrics of a dead process do not apply to its successor. */
   readonly pid: number | string | null;
   readonly atMs: number;
@@ -30,7 +30,8 @@ export interface Scrape {
 }
 
 /** Distinguishes the successive processes of an instance. */
-export const processIdentityOf = ({ pid, incarnation }: ProcessRow): Scrape['pid'] => incarnation ?? pid;
+export const processIdentityOf = ({ pid, incarnation }: ProcessRow): MetricsScrape['pid'] =>
+  incarnation ?? pid;
 
 /**
  * Builds the tables from the process list of `up`, each instance's metrics, and each caller's view of its
@@ -38,7 +39,7 @@ export const processIdentityOf = ({ pid, incarnation }: ProcessRow): Scrape['pid
  */
 export function buildConsoleTables(
   processes: readonly ProcessRow[],
-  scrapes: ReadonlyMap<string, Scrape>,
+  scrapes: ReadonlyMap<string, MetricsScrape>,
   oldestMs: number,
 ): Omit<ConsoleTables, 'marks'> {
   const fresh = new Map(
@@ -82,7 +83,9 @@ interface CallerView {
 }
 
 /** Collects the callers' views of each instance. */
-function callerViewsIn(scrapes: ReadonlyMap<string, Scrape>): ReadonlyMap<string, readonly CallerView[]> {
+function callerViewsIn(
+  scrapes: ReadonlyMap<string, MetricsScrape>,
+): ReadonlyMap<string, readonly CallerView[]> {
   const views = [...scrapes].flatMap(([caller, { atMs, upstreams }]) =>
     upstreams.flatMap(({ inFlightMax, instances }) =>
       instances.map((endpoint) => ({ caller, atMs, inFlightMax, endpoint })),
@@ -93,7 +96,7 @@ function callerViewsIn(scrapes: ReadonlyMap<string, Scrape>): ReadonlyMap<string
 
 function instanceRow(
   row: ProcessRow,
-  scrape: Scrape | undefined,
+  scrape: MetricsScrape | undefined,
   callerViews: ReadonlyMap<string, readonly CallerView[]>,
 ): InstanceRow {
   const { done, snapshot } = scrape ?? {};
@@ -133,7 +136,7 @@ function concernIn({ caller, atMs, endpoint }: CallerView): CallerWarning | unde
 interface CallSource {
   readonly caller: string;
   readonly service: string;
-  readonly scrape: Scrape;
+  readonly scrape: MetricsScrape;
   readonly upstream: UpstreamState;
   readonly isFresh: boolean;
 }
@@ -141,9 +144,9 @@ interface CallSource {
 /** Keeps the edges of a caller that is down, with no traffic, since it calls again once it is back. */
 function edgesOf(
   processes: readonly ProcessRow[],
-  scrapes: ReadonlyMap<string, Scrape>,
-  fresh: ReadonlyMap<string, Scrape>,
-): EdgeRow[] {
+  scrapes: ReadonlyMap<string, MetricsScrape>,
+  fresh: ReadonlyMap<string, MetricsScrape>,
+): CallEdgeRow[] {
   const services = new Map(processes.map(({ instance, service }) => [instance, service]));
   const sources = processes.flatMap(({ instance, service: caller }) => {
     const scrape = scrapes.get(instance);
@@ -156,7 +159,7 @@ function edgesOf(
   return [...Map.groupBy(sources, ({ caller, service }) => `${caller}>${service}`).values()].map(edgeOf);
 }
 
-function edgeOf(all: readonly CallSource[]): EdgeRow {
+function edgeOf(all: readonly CallSource[]): CallEdgeRow {
   const { caller, service } = must(all[0], 'a caller');
   const sources = all.filter(({ isFresh }) => isFresh);
   const upstreams = sources.map(({ upstream }) => upstream);
@@ -192,7 +195,7 @@ function trafficOf(
 }
 
 /** Estimates the traffic of a service without metrics from what its callers observed. */
-function trafficSeenBy(edges: readonly EdgeRow[]): Omit<ServiceRow, 'service' | 'shedPerS'> {
+function trafficSeenBy(edges: readonly CallEdgeRow[]): Omit<ServiceRow, 'service' | 'shedPerS'> {
   const slowest = edges.flatMap(({ p99Ms }) => p99Ms ?? []);
   return {
     perS: edges.length === 0 ? null : round(sum(edges.map(({ perS }) => perS))),

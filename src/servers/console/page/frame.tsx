@@ -5,7 +5,7 @@ import { actionNotice } from './live/act.ts';
 import { useObservable } from './live/cell.ts';
 import { useDisplayedSnapshot, useShownInstances } from './live/past.ts';
 import { type ConnectionStatus, connectionStatus, drillEvents } from './live/stream.ts';
-import { healthOf } from './parts/health.tsx';
+import { instanceHealthOf } from './parts/health.tsx';
 import { Link } from './parts/link.tsx';
 import { usePath } from './place.ts';
 import { Timeline } from './timeline.tsx';
@@ -78,7 +78,7 @@ function HealthSummary() {
   const shown = useDisplayedSnapshot();
   const rows = useShownInstances();
   if (shown === undefined || rows.length === 0) return <p className="standing" />;
-  const troubled = rows.filter((row) => healthOf(row, shown.atMs) !== 'ready');
+  const troubled = rows.filter((row) => instanceHealthOf(row, shown.atMs) !== 'ready');
   const [first] = troubled;
   if (first === undefined) return <p className="standing">All {rows.length} are ready</p>;
   const others = troubled.length - 1;

@@ -22,7 +22,7 @@ export const usePath = (): string => pathOf(useObservable(place));
 export const useQuery = (): URLSearchParams => queryOf(useObservable(place));
 
 /** Returns the current URL with a parameter changed or removed. */
-export function withParameter(name: string, value: string | undefined): string {
+export function withQueryParameter(name: string, value: string | undefined): string {
   const path = pathOf(place.get());
   const query = queryOf(place.get());
   if (value) query.set(name, value);

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { defaults, limits } from './limits.ts';
+import { gatewayConfigDefaults, limits } from './limits.ts';
 
 /**
  * Defaults from the environment for every service. They override the config, except a route's own settings.
@@ -36,7 +36,7 @@ export function gatewayDefaults(variables: Variables): GatewayDefaults {
     return undefined;
   };
   const found = {
-    attemptTimeoutMs: read('TIMEOUT_MS', limits.timeoutMsMax / defaults.timeoutFactor),
+    attemptTimeoutMs: read('TIMEOUT_MS', limits.timeoutMsMax / gatewayConfigDefaults.timeoutFactor),
     attemptsMax: read('MAX_FAILURES', 3),
     ejectAfterFailures: read('TRIP_AFTER_FAILURES', 100),
     inFlightMax: read('TASK_LIMIT_PER_SERVICE', 4_096),

@@ -11,13 +11,13 @@ export interface RouteExplanation {
 }
 
 /** Paths that the gateway serves itself, whatever routes there are. */
-export const ownPaths: readonly string[] = ['/status', '/health', '/ready'];
+export const gatewayOwnPaths: readonly string[] = ['/status', '/health', '/ready'];
 
 /** `url` is a URL or a path as a user typed it. It is not normalised first. */
 export function explainRoute(rules: GatewayRules, method: string, url: string): RouteExplanation {
   const target = targetOf(url);
   const path = target.split('?', 1)[0] ?? '';
-  if (ownPaths.includes(path) || path.startsWith('/_holdfast/')) {
+  if (gatewayOwnPaths.includes(path) || path.startsWith('/_holdfast/')) {
     return { route: undefined, lines: [`${method} ${target} is handled by the gateway itself.`] };
   }
 

@@ -8,15 +8,15 @@ export {
   type GatewayRules,
   gatewayRules,
   type PageRules,
-  type RateRules,
+  type RateLimitRules,
   type RouteRules,
   type ServiceRules,
 } from './rules.ts';
 export {
-  fileVariable,
-  fixedSource,
-  type GatewaySource,
+  configFileVariable,
+  fixedConfigSource,
+  type GatewayConfigSource,
   openGatewaySource,
 } from './source.ts';
-export { trustedPeerTest } from './trusted-peers.ts';
+export { trustedPeerPredicate } from './trusted-peers.ts';
 export { gatewayWarnings } from './warnings.ts';

@@ -1,5 +1,5 @@
 /** The settings that apply unless the config or the environment overrides them. */
-export const defaults = {
+export const gatewayConfigDefaults = {
   /** The timeout until an attempt's response begins. A whole request gets a multiple of it. */
   attemptTimeoutMs: 2_000,
   timeoutFactor: 3,

@@ -14,7 +14,7 @@ import { contentSecurityPolicy } from '../../files/index.ts';
 import { withRouteHeaders } from '../core/cors.ts';
 import type { RoutePattern } from '../core/route-table.ts';
 import type { GatewayDefaults } from './environment.ts';
-import { defaults, limits } from './limits.ts';
+import { gatewayConfigDefaults, limits } from './limits.ts';
 import { gatewayWarnings } from './warnings.ts';
 
 /** The service that transaction routes lead to, in a thread of the gateway. */
@@ -69,7 +69,7 @@ export interface RouteRules extends RoutePattern {
   /** If undefined, the HTTP method decides. */
   readonly idempotent: Route['idempotent'];
   /** Undefined if the route has no rate limit. */
-  readonly rateLimit: RateRules | undefined;
+  readonly rateLimit: RateLimitRules | undefined;
   readonly bodyBytesMax: number;
   readonly hashBy: HashBy | undefined;
   readonly errors: 'envelope' | 'detail';
@@ -93,7 +93,7 @@ export interface PageRules extends RoutePattern {
   readonly policy: string;
 }
 
-export interface RateRules {
+export interface RateLimitRules {
   /** Routes whose limit has the same name share it. */
   readonly name: string;
   readonly perS: number;
@@ -122,7 +122,7 @@ export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): Ga
     if (url !== undefined) addresses[name] = url;
     const routes = config.routes.filter(({ service }) => service === name);
     const isHashed = routes.some(({ hashBy }) => hashBy !== undefined);
-    const inFlightMax = given.inFlightMax ?? policy.inFlightMax ?? defaults.inFlightMax;
+    const inFlightMax = given.inFlightMax ?? policy.inFlightMax ?? gatewayConfigDefaults.inFlightMax;
     const ejectAfterFailures = given.ejectAfterFailures ?? policy.ejectAfterFailures;
     const balance = policy.balance ?? (isHashed ? 'ring-hash' : 'round-robin');
     if (name !== coordinatorName) upstreams[name] = { ...policy, balance, inFlightMax, ejectAfterFailures };
@@ -161,7 +161,8 @@ type ServedRoute = Omit<Route, 'service'> & { readonly service: string };
  */
 function withService(route: Route): ServedRoute {
   if (route.transaction === undefined) return route;
-  const timeoutMs = route.timeoutMs ?? defaults.timeoutFactor * defaults.attemptTimeoutMs;
+  const timeoutMs =
+    route.timeoutMs ?? gatewayConfigDefaults.timeoutFactor * gatewayConfigDefaults.attemptTimeoutMs;
   const terms = { timeoutMs, attemptTimeoutMs: timeoutMs, attemptsMax: 1, forwardToken: false };
   return { ...route, ...terms, service: coordinatorName };
 }
@@ -198,7 +199,7 @@ function routeRules(
   const name = routeName(route);
   const priority = route.priority ?? general.priority ?? 'normal';
   const cors = route.cors ?? general.cors;
-  const sharedRate = general.rateLimit ?? defaults.rateLimit;
+  const sharedRate = general.rateLimit ?? gatewayConfigDefaults.rateLimit;
   return {
     name,
     template: templateOf(route),
@@ -215,7 +216,7 @@ function routeRules(
     auth: route.auth ?? general.auth ?? 'none',
     rateLimit:
       route.rateLimit === undefined ? rateRules('default', sharedRate) : rateRules(name, route.rateLimit),
-    bodyBytesMax: route.bodyBytesMax ?? general.bodyBytesMax ?? defaults.bodyBytesMax,
+    bodyBytesMax: route.bodyBytesMax ?? general.bodyBytesMax ?? gatewayConfigDefaults.bodyBytesMax,
     errors: route.errors ?? general.errors ?? 'envelope',
     cors: cors ? withRouteHeaders(cors, route) : undefined,
     rewriteLocation: route.rewriteLocation ?? general.rewriteLocation ?? true,
@@ -242,7 +243,7 @@ function authRules(auth: TokenSource | undefined): AuthRules | undefined {
     const { jwksUrl: url, issuer, audience, authorizedParties } = auth;
     return { keysAt: { url }, issuer, audience, authorizedParties };
   }
-  const { service, issuer = service, audience = defaults.audience } = auth;
+  const { service, issuer = service, audience = gatewayConfigDefaults.audience } = auth;
   return { keysAt: { service }, issuer, audience };
 }
 
@@ -257,7 +258,7 @@ function routeName(route: RoutePattern): string {
 const templateOf = ({ prefix = '', path = '/*' }: RoutePattern): string =>
   `${prefix === '/' ? '' : prefix}${path}`;
 
-function rateRules(name: string, rate: RateLimit | false): RateRules | undefined {
+function rateRules(name: string, rate: RateLimit | false): RateLimitRules | undefined {
   if (rate === false) return undefined;
   const { perS, burst = Math.max(1, Math.ceil(perS)), by = 'user' } = rate;
   return { name: rate.name ?? name, perS, burst, by };
@@ -274,13 +275,13 @@ function timesOf(
   'timeoutMs' | 'attemptTimeoutMs' | 'isAttemptTimeoutSoft' | 'ownTimeoutMs' | 'attemptsMax'
 > {
   const ownMs = route.attemptTimeoutMs ?? given.attemptTimeoutMs ?? policy.attemptTimeoutMs;
-  const generalMs = general.attemptTimeoutMs ?? general.timeoutMs ?? defaults.attemptTimeoutMs;
+  const generalMs = general.attemptTimeoutMs ?? general.timeoutMs ?? gatewayConfigDefaults.attemptTimeoutMs;
   const ownTimeoutMs = route.attemptTimeoutMs ?? route.timeoutMs;
   const attemptTimeoutMs = ownTimeoutMs ?? ownMs ?? generalMs;
   const timeoutMs =
     route.timeoutMs ??
     (ownMs === undefined ? general.timeoutMs : undefined) ??
-    Math.min(limits.timeoutMsMax, defaults.timeoutFactor * attemptTimeoutMs);
+    Math.min(limits.timeoutMsMax, gatewayConfigDefaults.timeoutFactor * attemptTimeoutMs);
   return {
     timeoutMs,
     attemptTimeoutMs: Math.min(attemptTimeoutMs, timeoutMs),
@@ -293,6 +294,6 @@ function timesOf(
       given.attemptsMax ??
       policy.attemptsMax ??
       general.attemptsMax ??
-      defaults.attemptsMax,
+      gatewayConfigDefaults.attemptsMax,
   };
 }

@@ -5,12 +5,12 @@ import { parseGatewayConfig } from './parse.ts';
 import { type GatewayRules, gatewayRules } from './rules.ts';
 
 /** Names a file with the config, which may change while the gateway runs. */
-export const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
+export const configFileVariable = 'HOLDFAST_GATEWAY_CONFIG';
 /** Holds the config text, as `holdfast up` passes it. The file takes precedence. */
-export const textVariable = 'HOLDFAST_ROUTES';
+export const configTextVariable = 'HOLDFAST_ROUTES';
 
 /** The gateway's configuration, as found through its environment. */
-export interface GatewaySource {
+export interface GatewayConfigSource {
   /** The rules at the time of opening. */
   readonly rules: GatewayRules;
   /** The files with which the gateway terminates TLS. */
@@ -23,15 +23,15 @@ export interface GatewaySource {
 }
 
 /** Returns a source whose rules never change. */
-export function fixedSource(config: GatewayConfig, variables: Variables = {}): GatewaySource {
+export function fixedConfigSource(config: GatewayConfig, variables: Variables = {}): GatewayConfigSource {
   const rules = gatewayRules(config, gatewayDefaults(variables));
   return { rules, tls: gatewayTls(variables), watch: () => {}, close: () => {} };
 }
 
 /** Rejects with `invalid_argument` when something in the environment cannot be used. */
-export async function openGatewaySource(variables: Variables): Promise<GatewaySource> {
+export async function openGatewaySource(variables: Variables): Promise<GatewayConfigSource> {
   const given = gatewayDefaults(variables);
-  const path = variables[fileVariable];
+  const path = variables[configFileVariable];
   if (path) {
     const file = await ConfigFile.open(path);
     return {
@@ -45,5 +45,8 @@ export async function openGatewaySource(variables: Variables): Promise<GatewaySo
       close: () => file.close(),
     };
   }
-  return fixedSource(parseGatewayConfig(variables[textVariable] || '[]', textVariable), variables);
+  return fixedConfigSource(
+    parseGatewayConfig(variables[configTextVariable] || '[]', configTextVariable),
+    variables,
+  );
 }

@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 
 /** Whether an address, as a socket names it, is among these addresses and CIDRs. */
-export function trustedPeerTest(peers: readonly string[]): (address: string) => boolean {
+export function trustedPeerPredicate(peers: readonly string[]): (address: string) => boolean {
   const list = new BlockList();
   for (const peer of peers) {
     const [address = '', bits] = peer.split('/');

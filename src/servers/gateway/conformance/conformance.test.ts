@@ -1,19 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { conformance } from './testing/acceptance.ts';
-import { cases } from './testing/cases/index.ts';
+import { conformanceAcceptance } from './testing/acceptance.ts';
+import { conformanceCases } from './testing/cases/index.ts';
 import { startGateway } from './testing/gateway-subject.ts';
 import { knownDeviations } from './testing/otherwise.ts';
-import { startReader } from './testing/reader-subject.ts';
-import { startEcho } from './testing/service-subject.ts';
+import { startReaderServer } from './testing/reader-subject.ts';
+import { startEchoService } from './testing/service-subject.ts';
 
-conformance('reader', startReader);
-conformance('service', startEcho);
-conformance('gateway', startGateway);
+conformanceAcceptance('reader', startReaderServer);
+conformanceAcceptance('service', startEchoService);
+conformanceAcceptance('gateway', startGateway);
 
 it('conformance cases have unique names, and every deviation names an existing case', () => {
-  const names = new Set(cases.map(({ name }) => name));
-  expect(names.size).toBe(cases.length);
+  const names = new Set(conformanceCases.map(({ name }) => name));
+  expect(names.size).toBe(conformanceCases.length);
   const differing = Object.values(knownDeviations).flatMap((rows) => [...rows.keys()]);
   expect(differing.filter((name) => !names.has(name))).toEqual([]);
 });

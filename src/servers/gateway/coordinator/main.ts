@@ -6,7 +6,7 @@ import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.t
 import { describeError, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { enableTypeScript } from '../../../foundation/typescript/index.ts';
 import { coordinatorService } from './service.ts';
-import type { CoordinatorReport, CoordinatorSetting } from './wire.ts';
+import type { CoordinatorReport, CoordinatorThreadConfig } from './wire.ts';
 
 const channel = must(parentPort, 'channel to the gateway');
 const report = (message: CoordinatorReport): void => channel.postMessage(message);
@@ -17,7 +17,7 @@ const onStuckCount = (count: number): void => {
 try {
   // The coordinator listens on loopback if only this machine needs it, even when the gateway is public.
   const local = announcedHost(parseEnvironment(process.env)) === '127.0.0.1' && { HOST: '127.0.0.1' };
-  const definition = coordinatorService(workerData as CoordinatorSetting, onStuckCount, (url) => {
+  const definition = coordinatorService(workerData as CoordinatorThreadConfig, onStuckCount, (url) => {
     enableTypeScript();
     return import(url);
   });

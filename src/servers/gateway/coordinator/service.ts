@@ -10,14 +10,14 @@ import { serveTransactionRoutes, type TransactionRoute } from '../../../applicat
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
 import { coordinatorName } from '../config/index.ts';
-import { type CoordinatorSetting, routingHeader, type TransactionRouting } from './wire.ts';
+import { type CoordinatorThreadConfig, routingHeader, type TransactionRouting } from './wire.ts';
 
 /** `main.ts` imports the routes, so that in a simulation each gateway has its own copy of them. */
 type ImportModule = (url: string) => Promise<{ readonly default?: TransactionRoute }>;
 
 /** It registers like any service, so that a participant can query the coordinator of any gateway. */
 export function coordinatorService(
-  { modules, secret }: CoordinatorSetting,
+  { modules, secret }: CoordinatorThreadConfig,
   onStuckCount: (count: number) => void,
   importModule: ImportModule,
 ): ServiceDefinition {

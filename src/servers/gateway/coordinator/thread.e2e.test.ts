@@ -4,13 +4,13 @@ import { startService } from '../../../application/service/index.ts';
 import { freePort } from '../../../application/service/testing/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { newSqlite } from '../../../storage/database/testing/index.ts';
-import { fixedSource } from '../config/index.ts';
-import { gateway } from '../service.ts';
+import { fixedConfigSource } from '../config/index.ts';
+import { gatewayService } from '../service.ts';
 import { addCleanup } from '../testing/stage.ts';
 
 const start = (env, module = './testing/route.ts') => {
   const routes = [{ path: '/go/:ms', transaction: fileURLToPath(new URL(module, import.meta.url)) }];
-  return startService(gateway(fixedSource({ routes })), {
+  return startService(gatewayService(fixedConfigSource({ routes })), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent', ...env },
   });

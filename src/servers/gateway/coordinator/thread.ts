@@ -8,7 +8,7 @@ import { coordinatorName } from '../config/index.ts';
 import { limits } from '../limits.ts';
 import {
   type CoordinatorReport,
-  type CoordinatorSetting,
+  type CoordinatorThreadConfig,
   routingHeader,
   type TransactionRouting,
 } from './wire.ts';
@@ -102,7 +102,7 @@ export class CoordinatorThread {
 
   async #start(modules: readonly string[]): Promise<void> {
     const { env, log } = this.#context;
-    const workerData: CoordinatorSetting = { modules, secret: this.#secret };
+    const workerData: CoordinatorThreadConfig = { modules, secret: this.#secret };
     const main = new URL('./main.ts', import.meta.url);
     const worker = new Worker(main, { workerData, env: { ...env.variables } });
     worker.on('error', (error) => log.error({ status: 'coordinator failed', error }));

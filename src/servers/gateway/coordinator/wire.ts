@@ -7,7 +7,7 @@ export interface TransactionRouting extends RoutedRequest {
   readonly errors: 'envelope' | 'detail';
 }
 
-export interface CoordinatorSetting {
+export interface CoordinatorThreadConfig {
   readonly modules: readonly string[];
   /** A secret shared with the gateway, so that no other caller can claim a user's identity. */
   readonly secret: string;

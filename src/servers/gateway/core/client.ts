@@ -1,7 +1,7 @@
 import type { HashBy, RateLimit } from '../../../operations/topology/index.ts';
 
 /** The client identity for rate limits and hashing. */
-export interface Client {
+export interface ClientIdentity {
   /** The address in the form that `addressKey` returns. */
   readonly address: string;
   readonly user: string | undefined;
@@ -13,9 +13,9 @@ export interface RequestFields {
 }
 
 /** Requests with the same key share a rate limit. The key of a user or header never equals an address. */
-export function rateKey(
+export function rateLimitKeyOf(
   by: NonNullable<RateLimit['by']>,
-  { address, user }: Client,
+  { address, user }: ClientIdentity,
   fields: RequestFields,
 ): string {
   if (by === 'address') return address;
@@ -24,9 +24,9 @@ export function rateKey(
 }
 
 /** Requests with the same key go to the same instance. `params` are the route's path parameters. */
-export function hashKey(
+export function balancingKeyOf(
   by: HashBy | undefined,
-  { address, user = address }: Client,
+  { address, user = address }: ClientIdentity,
   fields: RequestFields,
   params?: Readonly<Record<string, string>>,
 ): string | undefined {

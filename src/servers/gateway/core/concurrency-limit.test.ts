@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
-import { ConcurrencyLimit, hasRoom } from './concurrency-limit.ts';
+import { ConcurrencyLimit, isBelowConcurrencyLimit } from './concurrency-limit.ts';
 import { limits } from './limits.ts';
 
 /** Models a service with a fixed capacity: excess requests queue, which raises the latency of all. */
@@ -56,13 +56,14 @@ describe('ConcurrencyLimit', () => {
   });
 
   it('stops admitting low-priority requests first as the limit fills', () => {
-    const admitted = (inFlight: number) => [0.7, 0.9, 1].map((share) => hasRoom(inFlight, 10, share));
+    const admitted = (inFlight: number) =>
+      [0.7, 0.9, 1].map((share) => isBelowConcurrencyLimit(inFlight, 10, share));
     expect([6, 7, 9, 10].map(admitted)).toEqual([
       [true, true, true],
       [false, true, true],
       [false, false, true],
       [false, false, false],
     ]);
-    expect(hasRoom(0, 1, 0.7)).toBe(true);
+    expect(isBelowConcurrencyLimit(0, 1, 0.7)).toBe(true);
   });
 });

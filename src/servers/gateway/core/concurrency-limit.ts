@@ -61,6 +61,6 @@ export class ConcurrencyLimit {
 }
 
 /** Whether a request may start, given the share of the limit that its route may use. */
-export function hasRoom(inFlight: number, limit: number, share: number): boolean {
+export function isBelowConcurrencyLimit(inFlight: number, limit: number, share: number): boolean {
   return inFlight < Math.max(1, Math.floor(limit * share));
 }

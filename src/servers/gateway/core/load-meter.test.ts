@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { LoadMeter } from './load-meter.ts';
+import { RequestRateMeter } from './load-meter.ts';
 
 /** Returns the request times at which the meter raises an alert. */
 const toldAt = (perSMax: number, times: readonly number[]): number[] => {
-  const meter = new LoadMeter(perSMax);
+  const meter = new RequestRateMeter(perSMax);
   return times.filter((nowMs) => meter.count(nowMs));
 };
 

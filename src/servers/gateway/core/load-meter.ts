@@ -4,7 +4,7 @@ import { limits } from './limits.ts';
  * Detects when an instance gets too many requests per second. It keeps the times of the last N requests,
  * where N is the threshold. The threshold is exceeded if the oldest is less than a second old.
  */
-export class LoadMeter {
+export class RequestRateMeter {
   readonly #timesMs: Float64Array;
   #next = 0;
   #loggedAtMs = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,4 @@
-import type { Rate, RateDecision } from './rate-limiter.ts';
+import type { RateLimitDecision, RateLimitSettings } from './rate-limiter.ts';
 
 /**
  * Reports a rate limit to the client, in the headers of draft-ietf-httpapi-ratelimit-headers-11. `name` is
@@ -6,11 +6,11 @@ import type { Rate, RateDecision } from './rate-limiter.ts';
  */
 
 /** `RateLimit-Policy`: the same for every response. */
-export function rateLimitPolicy(name: string, { perS, burst }: Rate): string {
+export function rateLimitPolicy(name: string, { perS, burst }: RateLimitSettings): string {
   return `"${name}";q=${Math.floor(burst)};w=${Math.ceil(burst / perS)}`;
 }
 
 /** Returns the value of the `RateLimit` header. */
-export function rateLimitField(name: string, { remaining, resetS }: RateDecision): string {
+export function rateLimitField(name: string, { remaining, resetS }: RateLimitDecision): string {
   return `"${name}";r=${remaining};t=${resetS}`;
 }

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { rateLimitField, rateLimitPolicy } from './rate-headers.ts';
-import { type Rate, RateLimiter } from './rate-limiter.ts';
-import { RateTable } from './rate-table.ts';
+import { RateLimiter, type RateLimitSettings } from './rate-limiter.ts';
+import { RateLimitTable } from './rate-table.ts';
 
-const tableFor = (clientsMax: number): RateTable => new RateTable(RateTable.memoryFor(clientsMax, [1, 2]));
+const tableFor = (clientsMax: number): RateLimitTable =>
+  new RateLimitTable(RateLimitTable.memoryFor(clientsMax, [1, 2]));
 
-const limiterOf = (rate: Rate, table = tableFor(1_000)): RateLimiter =>
+const limiterOf = (rate: RateLimitSettings, table = tableFor(1_000)): RateLimiter =>
   new RateLimiter({ name: 'x', ...rate }, table);
 
 describe('RateLimiter', () => {
@@ -62,8 +63,8 @@ describe('RateLimiter', () => {
   });
 
   it('shares its state through the table, and starts afresh if the name or rate differs', () => {
-    const memory = RateTable.memoryFor(100, [3, 4]);
-    const [here, there] = [new RateTable(memory), new RateTable(memory)];
+    const memory = RateLimitTable.memoryFor(100, [3, 4]);
+    const [here, there] = [new RateLimitTable(memory), new RateLimitTable(memory)];
     const rate = { name: 'a', perS: 1, burst: 2 };
     const [one, other] = [new RateLimiter(rate, here), new RateLimiter(rate, there)];
     expect([one, other, one, other].map((each) => each.take('x', 0).isAllowed)).toEqual([

@@ -1,12 +1,12 @@
-import type { RateTable } from './rate-table.ts';
+import type { RateLimitTable } from './rate-table.ts';
 
-export interface Rate {
+export interface RateLimitSettings {
   readonly perS: number;
   /** How many requests may come at once. */
   readonly burst: number;
 }
 
-export interface RateDecision {
+export interface RateLimitDecision {
   readonly isAllowed: boolean;
   /** Requests that the client may still send at this moment. */
   readonly remaining: number;
@@ -19,7 +19,7 @@ export interface RateDecision {
 /** Absorbs floating-point error: a request that is early by less than this is on time. */
 const toleranceMs = 1e-3;
 
-export interface NamedRate extends Rate {
+export interface NamedRateLimit extends RateLimitSettings {
   readonly name: string;
 }
 
@@ -29,13 +29,13 @@ export interface NamedRate extends Rate {
  * entries.
  */
 export class RateLimiter {
-  readonly #table: RateTable;
+  readonly #table: RateLimitTable;
   readonly #prefix: string;
   readonly #intervalMs: number;
   /** The time that an exhausted burst takes to refill. */
   readonly #burstMs: number;
 
-  constructor(rate: NamedRate, table: RateTable) {
+  constructor(rate: NamedRateLimit, table: RateLimitTable) {
     this.#table = table;
     this.#prefix = `${rate.name} ${rate.perS} ${rate.burst} `;
     this.#intervalMs = 1_000 / rate.perS;
@@ -45,7 +45,7 @@ export class RateLimiter {
   /**
    * Counts a client's request if it is allowed. `nowMs` is non-negative, from a clock that all workers share.
    */
-  take(key: string, nowMs: number): RateDecision {
+  take(key: string, nowMs: number): RateLimitDecision {
     let fullAtMs = 0;
     let earlyMs = 0;
     this.#table.update(this.#prefix + key, (beforeMs) => {

@@ -5,7 +5,7 @@ import { hash32 } from '../../../foundation/std/index.ts';
  * eight-way set-associative and evicts the least recently used client, so its size is fixed whatever keys
  * clients send.
  */
-export class RateTable {
+export class RateLimitTable {
   readonly #seeds: Uint32Array;
   readonly #locks: Int32Array;
   /** Three numbers per slot: the client's hash, when its burst is full again, and its LRU stamp. */

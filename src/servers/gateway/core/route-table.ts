@@ -18,7 +18,7 @@ export interface RoutePattern {
   readonly admission?: string | undefined;
 }
 
-export type RouteMatch<Route> = FoundRoute<Route> | NoRoute | NoMethod | BadPath;
+export type RouteMatch<Route> = FoundRoute<Route> | NoRoute | MethodNotAllowed | BadPath;
 
 export interface FoundRoute<Route> {
   readonly kind: 'route';
@@ -37,7 +37,7 @@ export interface NoRoute {
   readonly kind: 'no-route';
 }
 
-export interface NoMethod {
+export interface MethodNotAllowed {
   readonly kind: 'no-method';
   /** The methods for the Allow header. */
   readonly allowed: readonly string[];
@@ -153,7 +153,7 @@ export class RouteTable<Route extends RoutePattern> {
     return params;
   }
 
-  #missing(target: string, end: number): NoRoute | NoMethod {
+  #missing(target: string, end: number): NoRoute | MethodNotAllowed {
     const allowed = [...this.#methods].filter((method) => this.#find(method, target, end) !== undefined);
     return allowed.length === 0 ? noRoute : { kind: 'no-method', allowed };
   }

@@ -2,7 +2,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as pass } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { client, instance, rawInstance, startGatewayForPort, waitForText } from '../testing/stage.ts';
+import {
+  connectRawClient,
+  instance,
+  startGatewayForPort,
+  startRawInstance,
+  waitForText,
+} from '../testing/stage.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -14,7 +20,7 @@ describe('body forwarding', () => {
       response.write('data: 1\n\n');
       answers.push(response);
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('GET', '/up/events');
     await waitForText(connection, 'data: 1\n\n');
     answers[0]?.write('data: 2\n\n');
@@ -31,7 +37,7 @@ describe('body forwarding', () => {
       response.on('close', () => response.end());
     });
     const gateway = await startGatewayForPort(port);
-    const connection = await client(gateway);
+    const connection = await connectRawClient(gateway);
     const startMs = performance.now();
     connection.send('GET', '/up/events');
     await waitForText(connection, 'data: 1\n\n');
@@ -54,7 +60,7 @@ describe('body forwarding', () => {
       });
       request.on('end', () => response.end(parts.join('+')));
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.write('POST /up HTTP/1.1\r\nhost: a\r\ncontent-length: 10\r\n\r\nfirst');
     await first.promise;
     connection.write('later');
@@ -76,7 +82,7 @@ describe('body forwarding', () => {
     const head = 'POST /up HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n';
     const text = `${head}3\r\nabc\r\n2\r\nde\r\n0\r\nx-count: 7\r\n\r\n`;
     for (const size of [text.length, 1]) {
-      const connection = await client(service);
+      const connection = await connectRawClient(service);
       for (let at = 0; at < text.length; at += size) connection.write(text.slice(at, at + size));
       const answer = await waitForText(connection, 'x-sum: 7\r\n\r\n');
       expect(answer).toContain('5\r\nabcde\r\n0\r\n');
@@ -102,7 +108,7 @@ describe('body forwarding', () => {
       };
       more();
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.socket.pause();
     connection.send('GET', '/up');
     // The service writes until the kernel's buffers are full, and then stalls.
@@ -141,7 +147,7 @@ describe('body forwarding', () => {
       sent.resolve();
       response.end();
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('GET', '/up').socket.pause();
     await sent.promise;
     connection.socket.resume();
@@ -151,11 +157,11 @@ describe('body forwarding', () => {
 
   it('applies backpressure to the client while the service does not read', async () => {
     const sockets: Socket[] = [];
-    const { port } = await rawInstance((socket) => {
+    const { port } = await startRawInstance((socket) => {
       socket.pause();
       sockets.push(socket);
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.write(`PUT /up HTTP/1.1\r\nhost: a\r\ncontent-length: ${15 * mebibyte}\r\n\r\n`);
     const part = Buffer.alloc(mebibyte);
     for (let sent = 0; sent < 15; sent++) connection.write(part);
@@ -183,9 +189,9 @@ describe('body forwarding', () => {
     const service = await startGatewayForPort(port, {
       defaults: { attemptTimeoutMs: 100, timeoutMs: 150 },
     });
-    const connection = await client(service);
+    const connection = await connectRawClient(service);
     connection.write('POST /up HTTP/1.1\r\nhost: a\r\ncontent-length: 10\r\n\r\nfirst');
-    const other = await client(service);
+    const other = await connectRawClient(service);
     for (const part of ['+', 'last']) {
       expect((await other.send('GET', '/up/never').answer()).status).toBe(504);
       connection.write(part);
@@ -198,7 +204,7 @@ describe('body forwarding', () => {
       request.resume().on('end', () => response.end('taken'));
     });
     const service = await startGatewayForPort(port);
-    const connection = await client(service);
+    const connection = await connectRawClient(service);
     const head = 'POST /up HTTP/1.1\r\nhost: a\r\nexpect: 100-continue\r\ncontent-length: 2\r\n\r\n';
     connection.write(head);
     expect((await connection.answer()).status).toBe(100);
@@ -214,30 +220,30 @@ describe('body forwarding', () => {
   });
 
   it('chunks a close-delimited response for HTTP/1.1 clients, but not for HTTP/1.0', async () => {
-    const { port } = await rawInstance((socket) => {
+    const { port } = await startRawInstance((socket) => {
       socket.once('data', () => socket.end('HTTP/1.0 200 OK\r\nx-a: 1\r\n\r\nall of it'));
     });
     const service = await startGatewayForPort(port);
-    const modern = await client(service);
+    const modern = await connectRawClient(service);
     modern.send('GET', '/up');
     const answer = await waitForText(modern, '0\r\n\r\n');
     expect(answer).toBe(
       'HTTP/1.1 200 OK\r\nx-a: 1\r\ntransfer-encoding: chunked\r\n\r\n9\r\nall of it\r\n0\r\n\r\n',
     );
-    const old = await client(service);
+    const old = await connectRawClient(service);
     old.write('GET /up HTTP/1.0\r\n\r\n');
     await old.ended();
     expect(old.unread).toBe('HTTP/1.1 200 OK\r\nx-a: 1\r\nconnection: close\r\n\r\nall of it');
   });
 
   it('closes the client connection when the service truncates a response', async () => {
-    const { port } = await rawInstance((socket) => {
+    const { port } = await startRawInstance((socket) => {
       socket.once('data', () => {
         socket.write('HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\nhalf');
         setTimeout(() => socket.destroy(), 20);
       });
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('GET', '/up');
     await waitForText(connection, 'half');
     await connection.ended();
@@ -250,7 +256,7 @@ describe('body forwarding', () => {
       else if (request.url === '/204') response.writeHead(204).end();
       else response.setHeader('content-length', 9).end('something');
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('HEAD', '/up').send('GET', '/up/304').send('GET', '/up/204').send('GET', '/up');
     expect((await connection.answer({ hasBody: false })).headers['content-length']).toBe('9');
     expect((await connection.answer({ hasBody: false })).status).toBe(304);
@@ -270,7 +276,7 @@ describe('body forwarding', () => {
     });
     const service = await startGatewayForPort(port);
     for (const stage of ['/waiting', '/sending', '/answering']) {
-      const connection = await client(service);
+      const connection = await connectRawClient(service);
       const length = stage === '/sending' ? 10 : 1;
       connection.write(`POST /up${stage} HTTP/1.1\r\nhost: a\r\ncontent-length: ${length}\r\n\r\na`);
       await expect.poll(() => reached).toContain(stage);
@@ -286,7 +292,7 @@ describe('body forwarding', () => {
 describe('gateway connections', () => {
   it('resends an idempotent request when the service resets a reused connection', async () => {
     let connections = 0;
-    const { port } = await rawInstance((socket) => {
+    const { port } = await startRawInstance((socket) => {
       connections += 1;
       let requests = 0;
       socket.on('data', () => {
@@ -297,7 +303,7 @@ describe('gateway connections', () => {
       });
     });
     const service = await startGatewayForPort(port);
-    const connection = await client(service);
+    const connection = await connectRawClient(service);
     for (let turn = 0; turn < 3; turn++) {
       connection.send('GET', '/up');
       expect((await connection.answer()).body).toBe('ok');
@@ -310,7 +316,7 @@ describe('gateway connections', () => {
 
   it('does not reuse an upstream connection that sent unsolicited bytes', async () => {
     let connections = 0;
-    const { port } = await rawInstance((socket) => {
+    const { port } = await startRawInstance((socket) => {
       connections += 1;
       socket.on('data', () => {
         socket.write(
@@ -318,7 +324,7 @@ describe('gateway connections', () => {
         );
       });
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     for (let turn = 0; turn < 3; turn++) {
       connection.send('GET', '/up');
       expect((await connection.answer()).body).toBe('ok');
@@ -333,7 +339,7 @@ describe('gateway connections', () => {
         request.url === '/1' ? 50 : 0,
       );
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection
       .send('GET', '/up/1')
       .send('GET', '/up/2')
@@ -351,7 +357,7 @@ describe('gateway connections', () => {
       response.end();
     });
     const service = await startGatewayForPort(port);
-    const connection = await client(service);
+    const connection = await connectRawClient(service);
     const last = 'GET /up/last HTTP/1.1\r\nhost: a\r\nconnection: close\r\n';
     // The first response proves that the start of the last request was read separately.
     connection.write(`GET /up/first HTTP/1.1\r\nhost: a\r\n\r\n${last}x-a: `);
@@ -361,7 +367,7 @@ describe('gateway connections', () => {
     // The client's side is still open, so the gateway receives these bytes.
     connection.write('2\r\n\r\n');
     await connection.ended();
-    const other = await client(service);
+    const other = await connectRawClient(service);
     await other.send('GET', '/up/other').answer();
     expect(asked).toEqual(['/first', '/last', '/other']);
   });
@@ -371,16 +377,16 @@ describe('gateway connections', () => {
       request.resume().on('end', () => response.end()),
     );
     const service = await startGatewayForPort(port, { checkEveryMs: 20 });
-    const slow = await client(service);
+    const slow = await connectRawClient(service);
     slow.write('GET /up HTTP/1.1\r\nhost: a\r\n');
     const trickle = setInterval(() => slow.write('a: b\r\n'), 10);
     slow.socket.once('close', () => clearInterval(trickle));
     expect((await slow.answer()).status).toBe(408);
     clearInterval(trickle);
-    const body = await client(service);
+    const body = await connectRawClient(service);
     body.write('POST /up HTTP/1.1\r\nhost: a\r\ncontent-length: 100\r\n\r\na');
     await body.ended();
-    const idle = await client(service);
+    const idle = await connectRawClient(service);
     idle.send('GET', '/up');
     await idle.answer();
     await idle.ended();

@@ -1,12 +1,12 @@
 import { ignore } from '../../../foundation/std/index.ts';
 import {
   ChunkReader,
-  chunked,
-  incomplete,
+  chunkedBodyLength,
+  headIncomplete,
   limits,
   type ParseProblem,
   refused,
-  untilClose,
+  untilCloseBodyLength,
 } from '../../../network/http1/index.ts';
 import { fieldNames } from './headers.ts';
 
@@ -14,7 +14,7 @@ import { fieldNames } from './headers.ts';
  * Finds where a body ends in the bytes of its connection; the bytes themselves are passed on as they came.
  */
 export class BodyEndDetector {
-  /** The remaining bytes, `chunked` or `untilClose`. It is 0 once the body has ended. */
+  /** The remaining bytes, `chunkedBodyLength` or `untilCloseBodyLength`. It is 0 once the body has ended. */
   #left = 0;
   #chunks: ChunkReader | undefined;
 
@@ -28,21 +28,21 @@ export class BodyEndDetector {
 
   begin(length: number): void {
     this.#left = length;
-    if (length !== chunked) return;
+    if (length !== chunkedBodyLength) return;
     this.#chunks ??= new ChunkReader(fieldNames, limits);
     this.#chunks.reset();
   }
 
   /** Works like `HeadReader.take`. `onData` gets the data of chunks without their framing. */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void = ignore): number {
-    if (this.#left === untilClose) return incomplete;
-    if (this.#left === chunked) {
+    if (this.#left === untilCloseBodyLength) return headIncomplete;
+    if (this.#left === chunkedBodyLength) {
       const end = (this.#chunks as ChunkReader).take(bytes, from, onData);
-      if (end !== incomplete && end !== refused) this.#left = 0;
+      if (end !== headIncomplete && end !== refused) this.#left = 0;
       return end;
     }
     const end = Math.min(bytes.length, from + this.#left);
     this.#left -= end - from;
-    return this.#left === 0 ? end : incomplete;
+    return this.#left === 0 ? end : headIncomplete;
   }
 }

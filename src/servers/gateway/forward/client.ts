@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { ignore } from '../../../foundation/std/index.ts';
 import {
+  headIncomplete,
   limits as http1Limits,
-  incomplete,
   type ParseProblem,
   RequestReader,
   refused,
@@ -246,7 +246,7 @@ export class ClientConnection {
   #take(bytes: Buffer): void {
     const { reader } = this;
     const end = reader.take(bytes, 0);
-    if (end === incomplete) return;
+    if (end === headIncomplete) return;
     if (end === refused) {
       this.#refuse(reader.problem as ParseProblem);
       return;
@@ -271,7 +271,7 @@ export class ClientConnection {
       this.#refuseBody(this.#bodyEnd.problem as ParseProblem);
       return;
     }
-    const isWhole = end !== incomplete;
+    const isWhole = end !== headIncomplete;
     if (isWhole && end < bytes.length) this.#rest = bytes.subarray(end);
     const part = isWhole && end < bytes.length ? bytes.subarray(0, end) : bytes;
     this.#bodyBytes += part.length;

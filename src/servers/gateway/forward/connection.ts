@@ -3,11 +3,11 @@ import { authorityOf } from '../../../foundation/std/index.ts';
 import { connectedEvent, dial } from '../../../foundation/tls/index.ts';
 import type { Instance } from '../../../network/calls/index.ts';
 import {
+  headIncomplete,
   limits as http1Limits,
-  incomplete,
   ResponseReader,
   refused,
-  untilClose,
+  untilCloseBodyLength,
 } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
 import { BodyEndDetector } from './body-end.ts';
@@ -145,7 +145,7 @@ export class InstanceConnection implements ResponseSource {
     const user = this.user as ConnectionListener;
     const { reader } = this;
     const end = reader.take(bytes, from, user.method);
-    if (end === incomplete) return;
+    if (end === headIncomplete) return;
     if (end === refused) {
       this.#refuse(reader.problem?.message);
       return;
@@ -160,7 +160,7 @@ export class InstanceConnection implements ResponseSource {
       this.#refuse(this.bodyEnd.problem?.message);
       return;
     }
-    const isWhole = bodyEnd !== incomplete;
+    const isWhole = bodyEnd !== headIncomplete;
     this.#isInBody = !isWhole;
     this.#isBufferFree = user.responded(this, bytes, end, isWhole ? bodyEnd : bytes.length);
     if (isWhole) this.#finish(bytes, bodyEnd);
@@ -194,7 +194,7 @@ export class InstanceConnection implements ResponseSource {
       this.#refuse(this.bodyEnd.problem?.message);
       return;
     }
-    const isWhole = end !== incomplete;
+    const isWhole = end !== headIncomplete;
     this.#isBufferFree = user.body(this, isWhole && end < bytes.length ? bytes.subarray(0, end) : bytes);
     if (isWhole) this.#finish(bytes, end);
   }
@@ -218,7 +218,7 @@ export class InstanceConnection implements ResponseSource {
   #refuse(why = 'It is not valid HTTP.'): void {
     const { user } = this;
     this.destroy();
-    user?.broken(this, new MalformedResponse(why));
+    user?.broken(this, new MalformedResponseError(why));
   }
 
   /** Handles the end of the instance's output. */
@@ -226,7 +226,7 @@ export class InstanceConnection implements ResponseSource {
     // After an upgrade, the instance may still read from the half-closed connection.
     if (this.#isSwitched) return;
     const { user } = this;
-    const isWhole = this.#isInBody && this.reader.bodyLength === untilClose;
+    const isWhole = this.#isInBody && this.reader.bodyLength === untilCloseBodyLength;
     if (isWhole) this.user = undefined;
     // It leaves the pool immediately, because a non-idempotent request sent on it would be lost.
     if (this.user === undefined) this.#released(this, false);
@@ -245,4 +245,4 @@ export class InstanceConnection implements ResponseSource {
 const noBytes = Buffer.alloc(0);
 
 /** The instance's response is invalid, or its framing is ambiguous. */
-export class MalformedResponse extends Error {}
+export class MalformedResponseError extends Error {}

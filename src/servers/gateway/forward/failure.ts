@@ -1,6 +1,6 @@
 import { authorityOf, describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Instance } from '../../../network/calls/index.ts';
-import { MalformedResponse } from './connection.ts';
+import { MalformedResponseError } from './connection.ts';
 
 /**
  * Why an attempt brought no complete response. `hasLeft`: a byte of the request may have reached the
@@ -8,7 +8,7 @@ import { MalformedResponse } from './connection.ts';
  */
 export function attemptFailure(cause: Error, instance: Instance, hasLeft: boolean): HoldfastError {
   const where = `${instance.id} at ${authorityOf(instance)}`;
-  if (cause instanceof MalformedResponse) {
+  if (cause instanceof MalformedResponseError) {
     const text = `${where} responded with something that is not valid HTTP: ${cause.message}`;
     return new HoldfastError('internal', text, { cause, retryable: true });
   }

@@ -1,18 +1,18 @@
-import { FieldNames, field } from '../../../network/http1/index.ts';
+import { FieldNames, headerFieldCodes } from '../../../network/http1/index.ts';
 
 /** Headers that the gateway treats specially. */
 export const gatewayField = {
-  forwardedFor: field.firstOwn,
+  forwardedFor: headerFieldCodes.firstOwn,
   /** Other headers in which a proxy describes the client. */
-  forwarded: field.firstOwn + 1,
+  forwarded: headerFieldCodes.firstOwn + 1,
   /** Headers that only the platform may set: identity, deadlines, keys, traces. Clients are not trusted. */
-  internal: field.firstOwn + 2,
-  retryAfter: field.firstOwn + 3,
-  authorization: field.firstOwn + 4,
+  internal: headerFieldCodes.firstOwn + 2,
+  retryAfter: headerFieldCodes.firstOwn + 3,
+  authorization: headerFieldCodes.firstOwn + 4,
   /** The identity that a client claims, trusted only in lab mode. */
-  claimedUser: field.firstOwn + 5,
+  claimedUser: headerFieldCodes.firstOwn + 5,
   /** This header announces trailers, so it is forwarded whenever the chunked framing is. */
-  trailer: field.firstOwn + 6,
+  trailer: headerFieldCodes.firstOwn + 6,
 } as const;
 
 export const fieldNames: FieldNames = new FieldNames(
@@ -42,12 +42,12 @@ const marked = (codes: readonly number[]): Uint8Array => {
 
 /** Request headers that are not forwarded. Framing is unchanged, and Host is rewritten. */
 const notForwarded = [
-  field.lookalike,
-  field.host,
-  field.connection,
-  field.upgrade,
-  field.hop,
-  field.te,
+  headerFieldCodes.lookalike,
+  headerFieldCodes.host,
+  headerFieldCodes.connection,
+  headerFieldCodes.upgrade,
+  headerFieldCodes.hop,
+  headerFieldCodes.te,
   gatewayField.forwardedFor,
   gatewayField.forwarded,
   gatewayField.internal,
@@ -63,19 +63,19 @@ export const requestHeadersDroppedWithToken: Uint8Array = marked([
 
 /** Response headers that are not forwarded. */
 export const droppedFromResponses: Uint8Array = marked([
-  field.connection,
-  field.upgrade,
-  field.hop,
+  headerFieldCodes.connection,
+  headerFieldCodes.upgrade,
+  headerFieldCodes.hop,
   gatewayField.internal,
 ]);
 
 /** The same for a response whose body is reframed. */
 export const responseHeadersDroppedWhenReframed: Uint8Array = marked([
-  field.connection,
-  field.upgrade,
-  field.hop,
-  field.contentLength,
-  field.transferEncoding,
+  headerFieldCodes.connection,
+  headerFieldCodes.upgrade,
+  headerFieldCodes.hop,
+  headerFieldCodes.contentLength,
+  headerFieldCodes.transferEncoding,
   gatewayField.trailer,
   gatewayField.internal,
 ]);

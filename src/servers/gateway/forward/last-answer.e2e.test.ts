@@ -1,6 +1,6 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { client, instance, startGatewayForPort } from '../testing/stage.ts';
+import { connectRawClient, instance, startGatewayForPort } from '../testing/stage.ts';
 
 it('delivers the whole last response to a late reader before closing', { timeout: 60_000 }, async () => {
   const { port } = await instance(({ url }, response) => {
@@ -11,7 +11,7 @@ it('delivers the whole last response to a late reader before closing', { timeout
   const service = await startGatewayForPort(port);
   // For one of these sizes, the kernel's buffers hold all but the end of the response.
   const sizes = Array.from({ length: 40 }, (_, number) => 2_000_000 + number * 96_000);
-  const connections = await Promise.all(sizes.map(() => client(service)));
+  const connections = await Promise.all(sizes.map(() => connectRawClient(service)));
   for (const [index, connection] of connections.entries()) {
     connection.socket.pause();
     connection.send('GET', `/up/${sizes[index]}`, ['Connection: close']);

@@ -9,9 +9,9 @@ import { defineApi, implement } from '../../../application/api/index.ts';
 import { startService } from '../../../application/service/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { fixedSource } from '../config/index.ts';
-import { gateway } from '../service.ts';
-import { addCleanup, registryOf } from '../testing/stage.ts';
+import { fixedConfigSource } from '../config/index.ts';
+import { gatewayService } from '../service.ts';
+import { addCleanup, startRegistryWith } from '../testing/stage.ts';
 
 const Any = z.looseObject({});
 const Id = z.object({ id: z.string() });
@@ -69,7 +69,7 @@ async function start({ wrap = (definition) => definition, host = undefined, ...o
   const common = {
     host: nodeHost({ faultsAllowed: false }),
     env: {
-      HOLDFAST_REGISTRY: await registryOf('up', []),
+      HOLDFAST_REGISTRY: await startRegistryWith('up', []),
       LOG_LEVEL: 'silent',
       CLUSTER_KEY: 'the-key-of-this-test',
     },
@@ -83,7 +83,7 @@ async function start({ wrap = (definition) => definition, host = undefined, ...o
   const config = {
     routes: [{ prefix: '/up', service: 'up', attemptTimeoutMs: 10_000, timeoutMs: 15_000 }],
   };
-  const front = await startService(gateway(fixedSource(config)), common);
+  const front = await startService(gatewayService(fixedConfigSource(config)), common);
   addCleanup(() => front.drain(100));
   observe('http.server.request.start', ({ socket }) => void (socket.localPort === port && seen.http++));
   const get = (path) => fetch(`${front.address}/up${path}`);

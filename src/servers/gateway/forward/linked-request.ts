@@ -1,9 +1,9 @@
 import { authorityOf } from '../../../foundation/std/index.ts';
 import type { Calls, Instance } from '../../../network/calls/index.ts';
-import { limits as http1Limits, incomplete, ResponseReader } from '../../../network/http1/index.ts';
+import { headIncomplete, limits as http1Limits, ResponseReader } from '../../../network/http1/index.ts';
 import type { LinkStream, StreamHandlers } from '../../../network/link/index.ts';
 import { BodyEndDetector } from './body-end.ts';
-import { MalformedResponse, type ResponseListener, type ResponseSource } from './connection.ts';
+import { MalformedResponseError, type ResponseListener, type ResponseSource } from './connection.ts';
 import { fieldNames } from './headers.ts';
 
 /**
@@ -71,14 +71,14 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
     const from = this.hasResponseBegun ? 0 : this.#readHead(bytes, user.method);
     if (from < 0) {
       this.destroy();
-      user.broken(this, new MalformedResponse(reader.problem?.message ?? 'Its head is incomplete.'));
+      user.broken(this, new MalformedResponseError(reader.problem?.message ?? 'Its head is incomplete.'));
       return;
     }
     const end = this.bodyEnd.take(bytes, from);
-    const to = end === incomplete ? byteLength : end;
+    const to = end === headIncomplete ? byteLength : end;
     if (from > 0) user.responded(this, bytes, from, to);
     else user.body(this, bytes.subarray(0, to));
-    if (end !== incomplete) this.#detach()?.ended(this);
+    if (end !== headIncomplete) this.#detach()?.ended(this);
     else if (!this.#isPaused) this.resume();
   }
 
@@ -95,7 +95,7 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
     this.hasResponseBegun = true;
     reader.reset();
     const end = reader.take(bytes, 0, method);
-    if (end < 0 || reader.bodyLength < 0) return incomplete;
+    if (end < 0 || reader.bodyLength < 0) return headIncomplete;
     this.bodyEnd.begin(reader.bodyLength);
     return end;
   }

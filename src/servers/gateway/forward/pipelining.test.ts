@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { client, instance, startGatewayForPort } from '../testing/stage.ts';
+import { connectRawClient, instance, startGatewayForPort } from '../testing/stage.ts';
 
 it('responds in order to thousands of pipelined requests', async () => {
   const { port } = await instance((request, response) => response.end(request.url));
-  const connection = await client(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForPort(port));
   const count = 5_000;
   connection.write(
     `${'GET /x HTTP/1.1\r\nhost:a\r\n\r\n'.repeat(count)}GET /up/last HTTP/1.1\r\nhost:a\r\n\r\n`,
@@ -19,7 +19,7 @@ it('stops forwarding pipelined requests while the client does not read the respo
     response.setHeader('content-length', 15_000);
     response.end(Buffer.alloc(15_000, 'x'));
   });
-  const connection = await client(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForPort(port));
   connection.socket.pause();
   const count = 2_000;
   connection.write('GET /up HTTP/1.1\r\nhost:a\r\n\r\n'.repeat(count));

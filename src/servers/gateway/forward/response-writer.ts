@@ -1,7 +1,12 @@
 import type { Socket } from 'node:net';
 import { writeBatched } from '../../../application/service/index.ts';
 import type { ResponseReader } from '../../../network/http1/index.ts';
-import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../../network/http1/index.ts';
+import {
+  ChunkReader,
+  chunkedBodyLength,
+  limits as http1Limits,
+  untilCloseBodyLength,
+} from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
 import { droppedFromResponses, fieldNames, responseHeadersDroppedWhenReframed } from './headers.ts';
 
@@ -36,8 +41,8 @@ export class ResponseWriter {
     translate: (lines: string) => string,
   ): string {
     const { isHttp10 } = this.#client.reader;
-    const isUnchunked = bodyLength === chunked && isHttp10;
-    this.#addsChunking = bodyLength === untilClose && !isHttp10;
+    const isUnchunked = bodyLength === chunkedBodyLength && isHttp10;
+    this.#addsChunking = bodyLength === untilCloseBodyLength && !isHttp10;
     this.#unchunking = isUnchunked ? new ChunkReader(fieldNames, http1Limits) : undefined;
     const line = head.text.slice('HTTP/1.x'.length, head.lineLength + 2);
     // Framing headers are stripped from a 204, or a client might wait for a body (RFC 9112, 6.1).

@@ -3,17 +3,17 @@ import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { startService } from '../../../application/service/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
-import { fixedSource } from '../config/index.ts';
-import { gateway } from '../service.ts';
+import { fixedConfigSource } from '../config/index.ts';
+import { gatewayService } from '../service.ts';
 import {
   addCleanup,
-  client,
+  connectRawClient,
   instance,
-  rawInstance,
-  registryOf,
   startGatewayForPort,
+  startRawInstance,
+  startRegistryWith,
   waitForText,
 } from '../testing/stage.ts';
 import { closeFrame, FrameBoundaryTracker, webSocketFrame } from './frames.ts';
@@ -48,7 +48,7 @@ describe('WebSocket tunnel', () => {
       socket.write(frame('hello'), 'latin1');
       socket.on('data', (bytes) => socket.write(bytes));
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     // Bytes that directly follow the request already belong to the new protocol.
     connection.send('GET', '/up/chat', upgrade).write(Buffer.from([0x82, 3, 1, 2, 255]));
     const answer = await connection.answer();
@@ -65,7 +65,7 @@ describe('WebSocket tunnel', () => {
       socket.on('end', () => socket.end(frame('goodbye'), 'latin1'));
       socket.resume();
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
     connection.socket.end();
@@ -81,7 +81,7 @@ describe('WebSocket tunnel', () => {
       });
       socket.end(frame('goodbye'), 'latin1');
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
     await connection.ended();
@@ -98,7 +98,7 @@ describe('WebSocket tunnel', () => {
       setTimeout(() => socket.write('done\x81\x04lost', 'latin1'), 600);
     });
     const service = await startGatewayForPort(port);
-    const connection = await client(service);
+    const connection = await connectRawClient(service);
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
     await waitForText(connection, 'half');
@@ -116,7 +116,7 @@ describe('WebSocket tunnel', () => {
     server.on('upgrade', (_, socket: Socket) => {
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 2\r\n\r\nno');
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('GET', '/up/chat', upgrade);
     expect(await connection.answer()).toMatchObject({ status: 403, body: 'no' });
   });
@@ -124,18 +124,18 @@ describe('WebSocket tunnel', () => {
   it('retries the handshake elsewhere when an instance hangs, and counts the failure', async () => {
     const speaking = await speaker((socket) => socket.write(frame('hello'), 'latin1'));
     let asked = 0;
-    const hung = await rawInstance((socket) => socket.on('data', () => (asked += 1)));
+    const hung = await startRawInstance((socket) => socket.on('data', () => (asked += 1)));
     const config: GatewayConfig = {
       routes: [{ prefix: '/up', service: 'up', attemptTimeoutMs: 1_000 }],
       services: { up: { balance: 'round-robin' } },
     };
-    const service = await startService(gateway(fixedSource(config)), {
+    const service = await startService(gatewayService(fixedConfigSource(config)), {
       host: nodeHost({ faultsAllowed: false }),
-      env: { HOLDFAST_REGISTRY: await registryOf('up', [hung.port, speaking]), LOG_LEVEL: 'silent' },
+      env: { HOLDFAST_REGISTRY: await startRegistryWith('up', [hung.port, speaking]), LOG_LEVEL: 'silent' },
     });
     addCleanup(() => service.drain(100));
     while (asked === 0) {
-      const connection = await client(service);
+      const connection = await connectRawClient(service);
       connection.send('GET', '/up/chat', upgrade);
       expect((await connection.answer()).status).toBe(101);
       await waitForText(connection, 'hello');
@@ -148,12 +148,12 @@ describe('WebSocket tunnel', () => {
     const sockets: Socket[] = [];
     const port = await speaker((socket) => sockets.push(socket.resume()));
     const service = await startGatewayForPort(port);
-    const leaving = await client(service);
+    const leaving = await connectRawClient(service);
     leaving.send('GET', '/up/chat', upgrade);
     await leaving.answer();
     leaving.socket.resetAndDestroy();
     await expect.poll(() => sockets[0]?.destroyed).toBe(true);
-    const left = await client(service);
+    const left = await connectRawClient(service);
     left.send('GET', '/up/chat', upgrade);
     await left.answer();
     sockets[1]?.resetAndDestroy();
@@ -224,7 +224,7 @@ describe.each<readonly [string, readonly (readonly [number, Buffer])[]]>([
       socket.on('data', (bytes: Buffer) => heardThere.push(bytes));
       socket.write(fromService);
     });
-    const connection = await client(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForPort(port));
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
     connection.write(fromClient);
@@ -235,7 +235,7 @@ describe.each<readonly [string, readonly (readonly [number, Buffer])[]]>([
 
 describe('FrameFollower', () => {
   it('finds frame boundaries however the bytes are split', () => {
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const ends: number[] = [];
       const parts: Buffer[] = [];
       let size = 0;

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { abort } from '../../../foundation/tls/index.ts';
+import { resetSocket } from '../../../foundation/tls/index.ts';
 import { closeFrame, FrameBoundaryTracker, serviceRestartCode, webSocketFrame } from './frames.ts';
 
 export interface TunnelOptions {
@@ -33,7 +33,7 @@ export class Tunnel {
       [instance, client],
     ] as const) {
       socket.on('close', (isBroken) => {
-        if (isBroken) abort(other);
+        if (isBroken) resetSocket(other);
         else other.destroySoon();
         this.#open -= 1;
         if (this.#open === 0) ended();

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { RunningService } from '../../../application/service/index.ts';
 import type { RawConnection, RawResponse } from '../../../application/service/testing/index.ts';
 import type { RouteTerms } from '../../../operations/topology/index.ts';
-import { client, rawInstance, startGatewayForPort } from '../testing/stage.ts';
+import { connectRawClient, startGatewayForPort, startRawInstance } from '../testing/stage.ts';
 
 const upgrade = ['Connection: Upgrade', 'Upgrade: websocket'];
 
 /** Starts an instance that upgrades /chat, never responds to other paths, and records all input. */
 async function switching(): Promise<{ port: number; heard: string[] }> {
   const heard: string[] = [];
-  const { port } = await rawInstance((socket) => {
+  const { port } = await startRawInstance((socket) => {
     socket.on('data', (bytes) => {
       heard.push(String(bytes));
       if (!String(bytes).startsWith('GET /chat ')) return;
@@ -24,7 +24,7 @@ async function ask(
   path: string,
   fields: readonly string[] = [],
 ): Promise<{ connection: RawConnection; answer: RawResponse }> {
-  const connection = await client(service);
+  const connection = await connectRawClient(service);
   const answer = await connection.send('GET', path, [...upgrade, ...fields]).answer();
   return { connection, answer };
 }
@@ -64,7 +64,7 @@ describe('route rules for a WebSocket handshake', () => {
     const services = { up: { inFlightMax: 1, queueLengthMax: 0 } };
     const service = await startGatewayForPort(port, { services });
     for (const _ of 'ab') expect((await ask(service, '/up/chat')).answer.status).toBe(101);
-    const waiting = await client(service);
+    const waiting = await connectRawClient(service);
     waiting.send('GET', '/up/silence');
     await expect.poll(() => heard).toHaveLength(3);
     expect((await ask(service, '/up/chat')).answer.status).toBe(503);

@@ -2,42 +2,42 @@ import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { startService } from '../../../application/service/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { fixedSource } from '../config/index.ts';
-import { gateway } from '../service.ts';
+import { fixedConfigSource } from '../config/index.ts';
+import { gatewayService } from '../service.ts';
 import {
   addCleanup,
-  client,
-  rawInstance,
-  registryOf,
+  connectRawClient,
   startGatewayForPort,
+  startRawInstance,
+  startRegistryWith,
   waitForText,
 } from '../testing/stage.ts';
 
 it('returns 502 when an instance sends endless interim responses', async () => {
-  const { port } = await rawInstance((socket) => {
+  const { port } = await startRawInstance((socket) => {
     socket.once('data', () => socket.write('HTTP/1.1 102 \r\n\r\n'.repeat(10_000)));
   });
-  const connection = await client(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForPort(port));
   connection.send('POST', '/up');
   expect(await waitForText(connection, 'requestId')).toContain('HTTP/1.1 502');
 });
 
 it('returns 502 when an instance switches protocols without an upgrade request', async () => {
-  const { port } = await rawInstance((socket) => {
+  const { port } = await startRawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 101 \r\nconnection: upgrade\r\nupgrade: x\r\n\r\n'));
   });
-  const connection = await client(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForPort(port));
   expect((await connection.send('POST', '/up').answer()).status).toBe(502);
 });
 
 it('strips an h2c upgrade from a forwarded request', async () => {
-  const { port } = await rawInstance((socket) => {
+  const { port } = await startRawInstance((socket) => {
     socket.on('data', (bytes) => {
       const text = String(bytes);
       socket.write(`HTTP/1.1 200 \r\ncontent-length: ${text.length}\r\n\r\n${text}`);
     });
   });
-  const connection = await client(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForPort(port));
   const fields = ['Connection: Upgrade, HTTP2-Settings', 'Upgrade: h2c', 'HTTP2-Settings: AAMAAABk'];
   const { body } = await connection.send('GET', '/up', fields).answer();
   expect(body).not.toMatch(/upgrade|http2/i);
@@ -45,7 +45,7 @@ it('strips an h2c upgrade from a forwarded request', async () => {
 
 it('does not reuse a connection whose request body was cut short by a 500', async () => {
   const sockets: Socket[] = [];
-  const { port } = await rawInstance((socket) => {
+  const { port } = await startRawInstance((socket) => {
     const number = sockets.push(socket);
     socket.on('data', (bytes) => {
       const isNext = String(bytes).startsWith('GET');
@@ -54,11 +54,11 @@ it('does not reuse a connection whose request body was cut short by a 500', asyn
     });
   });
   const service = await startGatewayForPort(port);
-  const early = await client(service);
+  const early = await connectRawClient(service);
   early.write('POST /up/early HTTP/1.1\r\nHost: test\r\nContent-Length: 10\r\n\r\nfirst');
   await waitForText(early, 'ab');
   early.write('later');
-  const next = await client(service);
+  const next = await connectRawClient(service);
   // After this response, the gateway has read the rest of the body.
   await next.send('GET', '/nowhere').answer();
   sockets[0]?.write('cd');
@@ -68,22 +68,22 @@ it('does not reuse a connection whose request body was cut short by a 500', asyn
 
 it('closes the connection of a 500 response when the retry succeeds elsewhere', async () => {
   const closed = Promise.withResolvers<void>();
-  const bad = await rawInstance((socket) => {
+  const bad = await startRawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 500 \r\ncontent-length: 4\r\n\r\nab'));
     socket.on('close', () => closed.resolve());
     socket.on('end', closed.resolve);
   });
-  const good = await rawInstance((socket) => {
+  const good = await startRawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 200 \r\ncontent-length: 2\r\n\r\nok'));
   });
-  const registry = await registryOf('up', [bad.port, good.port]);
-  const source = fixedSource({ routes: [{ prefix: '/up', service: 'up' }] });
-  const service = await startService(gateway(source), {
+  const registry = await startRegistryWith('up', [bad.port, good.port]);
+  const source = fixedConfigSource({ routes: [{ prefix: '/up', service: 'up' }] });
+  const service = await startService(gatewayService(source), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: registry, LOG_LEVEL: 'silent' },
   });
   addCleanup(() => service.drain(100));
-  const connection = await client(service);
+  const connection = await connectRawClient(service);
   for (let turn = 0; turn < 2; turn++) {
     expect((await connection.send('GET', '/up').answer()).body).toBe('ok');
   }
@@ -92,7 +92,7 @@ it('closes the connection of a 500 response when the retry succeeds elsewhere', 
 
 it('closes the upstream connection when the client abandons a large 500 response', async () => {
   const closed = Promise.withResolvers<void>();
-  const { port } = await rawInstance((socket) => {
+  const { port } = await startRawInstance((socket) => {
     const size = 64 * 1024 * 1024;
     socket.once('data', () => {
       socket.write(`HTTP/1.1 500 \r\ncontent-length: ${size}\r\n\r\n`);
@@ -100,20 +100,22 @@ it('closes the upstream connection when the client abandons a large 500 response
     });
     socket.on('close', () => closed.resolve());
   });
-  const connection = await client(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForPort(port));
   connection.send('GET', '/up');
   await waitForText(connection, '\r\n\r\n');
   connection.socket.pause();
   // After this response, the gateway has stopped reading from the instance.
-  await client(await startGatewayForPort(port)).then((other) => other.send('GET', '/nowhere').answer());
+  await connectRawClient(await startGatewayForPort(port)).then((other) =>
+    other.send('GET', '/nowhere').answer(),
+  );
   connection.close();
   await closed.promise;
 });
 
 it('strips Transfer-Encoding from a 204 response', async () => {
-  const { port } = await rawInstance((socket) => {
+  const { port } = await startRawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 204 \r\ntransfer-encoding: chunked\r\n\r\n'));
   });
-  const connection = await client(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForPort(port));
   expect((await connection.send('GET', '/up').answer()).headers).toEqual({});
 });

@@ -7,18 +7,18 @@ import type { GrpcCall } from '../../../network/grpc/index.ts';
 import { textService } from '../../../network/grpc/testing/index.ts';
 import { createSigningKey, identityHeader, KeySet, TokenIssuer } from '../../../network/identity/index.ts';
 import { instance, startGatewayForPort } from '../testing/stage.ts';
-import { post, Stage } from './testing/stage.ts';
-import { host, type Text } from './testing/subject.ts';
+import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
+import { grpcTestHost, type TextMessage } from './testing/subject.ts';
 
-const stage = new Stage();
+const stage = new GrpcGatewayFixture();
 
 afterEach(() => stage.clear());
 
-async function* texts(...values: string[]): AsyncGenerator<Text> {
+async function* texts(...values: string[]): AsyncGenerator<TextMessage> {
   for (const value of values) yield { value };
 }
 
-async function valuesOf(answers: AsyncIterable<Text>): Promise<string[]> {
+async function valuesOf(answers: AsyncIterable<TextMessage>): Promise<string[]> {
   const values: string[] = [];
   for await (const { value } of answers) values.push(value);
   return values;
@@ -42,7 +42,7 @@ describe('gRPC through the gateway', () => {
     const { port } = await stage.instance();
     const client = stage.client((await stage.gateway([port])).service.address);
     let heard = Promise.withResolvers<void>();
-    async function* inTurn(): AsyncGenerator<Text> {
+    async function* inTurn(): AsyncGenerator<TextMessage> {
       for (const value of ['one', 'two', 'three']) {
         yield { value };
         await heard.promise;
@@ -63,7 +63,7 @@ describe('gRPC through the gateway', () => {
     const address = `http://127.0.0.1:${gateway.port}`;
     expect((await request(`${address}/status`)).statusCode).toBe(200);
     // The prefix is not stripped, so the instance gets a call to a procedure that it does not have.
-    const answer = await post(stage.session(address), { ':path': '/up/Say' }, emptyFrame);
+    const answer = await postGrpcRequest(stage.session(address), { ':path': '/up/Say' }, emptyFrame);
     expect(answer.headers['grpc-status']).toBe('12');
     expect(answer.headers['grpc-message']).toBe('There is no procedure /up/Say.');
   });
@@ -79,7 +79,7 @@ describe('gRPC through the gateway', () => {
     const { service } = await stage.gateway([port]);
     const session = stage.session(service.address);
     const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
-    await post(
+    await postGrpcRequest(
       session,
       {
         ...say,
@@ -118,7 +118,11 @@ describe('gRPC through the gateway', () => {
       stream.end(Buffer.from([1, 0, 0, 0, 1, 0xff]));
     });
     const { service } = await stage.gateway([instance.port]);
-    const { headers, trailers, body } = await post(stage.session(service.address), say, emptyFrame);
+    const { headers, trailers, body } = await postGrpcRequest(
+      stage.session(service.address),
+      say,
+      emptyFrame,
+    );
     expect(headers).toMatchObject({ ':status': 200, 'grpc-encoding': 'gzip', early: 'yes' });
     expect(headers).not.toHaveProperty('x-holdfast-secret');
     expect(trailers).toMatchObject({ 'grpc-status': '0', late: 'yes' });
@@ -130,7 +134,7 @@ describe('gRPC through the gateway', () => {
       say: () => Promise.reject(new HoldfastError('not_found', 'No such word: ü.')),
     });
     const { service } = await stage.gateway([port]);
-    const { headers, trailers } = await post(stage.session(service.address), say, emptyFrame);
+    const { headers, trailers } = await postGrpcRequest(stage.session(service.address), say, emptyFrame);
     expect(headers).toMatchObject({ 'grpc-status': '5', 'grpc-message': 'No such word: %C3%BC.' });
     expect(trailers).toBeUndefined();
     const client = stage.client(service.address);
@@ -155,7 +159,7 @@ describe('gRPC through the gateway', () => {
     });
     const { service } = await stage.gateway([port]);
     const session = stage.session(service.address);
-    const { headers } = await post(session, { ...say, 'grpc-timeout': '300m' }, emptyFrame);
+    const { headers } = await postGrpcRequest(session, { ...say, 'grpc-timeout': '300m' }, emptyFrame);
     expect(headers['grpc-status']).toBe('4');
     expect(timeouts).toEqual([expect.stringMatching(/^(300|2\d\d|1\d\d)m$/)]);
     const client = stage.client(service.address);
@@ -167,7 +171,7 @@ describe('gRPC through the gateway', () => {
     const { service, logged } = await stage.gateway([]);
     const session = stage.session(service.address);
     const status = async (path: string): Promise<unknown> =>
-      (await post(session, { ':path': path }, emptyFrame)).headers['grpc-status'];
+      (await postGrpcRequest(session, { ':path': path }, emptyFrame)).headers['grpc-status'];
     expect(await status('/test.Other/Say')).toBe('12');
     expect(await status('/test.Subject/../Say')).toBe('12');
     expect(await status('/test.Subject/Say?x')).toBe('12');
@@ -193,11 +197,11 @@ describe('gRPC through the gateway', () => {
     const { service } = await stage.gateway([port], { auth: 'required' }, { auth });
     const session = stage.session(service.address);
     const ask = async (more: Record<string, string>): Promise<unknown> =>
-      (await post(session, { ...say, ...more }, emptyFrame)).headers['grpc-status'];
+      (await postGrpcRequest(session, { ...say, ...more }, emptyFrame)).headers['grpc-status'];
     expect(await ask({})).toBe('16');
     expect(await ask({ authorization: 'Bearer x', [identityHeader]: 'forged' })).toBe('16');
     expect(heard).toEqual({});
-    const issuer = new TokenIssuer('authen', keys, host.clock);
+    const issuer = new TokenIssuer('authen', keys, grpcTestHost.clock);
     const token = await issuer.issue({ user: '7', audience: 'gateway', lifetimeMs: 60_000 });
     expect(await ask({ authorization: `Bearer ${token}` })).toBeUndefined();
     expect(heard[identityHeader]).toEqual(expect.stringMatching(/^ey/));
@@ -209,7 +213,9 @@ describe('gRPC through the gateway', () => {
     const { service } = await stage.gateway([port], terms, { trustedPeers: ['127.0.0.1'] });
     const session = stage.session(service.address);
     const ask = async (client: string): Promise<unknown> =>
-      (await post(session, { ...say, 'x-forwarded-for': client }, emptyFrame)).headers['grpc-status'];
+      (await postGrpcRequest(session, { ...say, 'x-forwarded-for': client }, emptyFrame)).headers[
+        'grpc-status'
+      ];
     expect(await ask('1.1.1.1')).toBeUndefined();
     expect(await ask('1.1.1.1')).toBe('8');
     expect(await ask('2.2.2.2')).toBeUndefined();
@@ -244,7 +250,7 @@ describe('gRPC through the gateway', () => {
     const { service } = await stage.gateway([port], { timeoutMs: 100 });
     const answers = stage.client(service.address).list({ value: 'x' })[Symbol.asyncIterator]();
     expect(await answers.next()).toMatchObject({ value: { value: 'x' } });
-    const { headers } = await post(stage.session(service.address), say, emptyFrame);
+    const { headers } = await postGrpcRequest(stage.session(service.address), say, emptyFrame);
     expect(headers['grpc-status']).toBe('4');
     go.resolve();
     expect(await answers.next()).toMatchObject({ value: { value: 'x' } });
@@ -253,7 +259,7 @@ describe('gRPC through the gateway', () => {
   it('returns 415 with a hint for an HTTP/2 request that is not gRPC', async () => {
     const { service } = await stage.gateway([]);
     const headers = { ...say, 'content-type': 'application/json' };
-    const answer = await post(stage.session(service.address), headers, Buffer.from('{}'));
+    const answer = await postGrpcRequest(stage.session(service.address), headers, Buffer.from('{}'));
     expect(answer.headers[':status']).toBe(415);
     expect(answer.body.toString()).toContain('use HTTP/1.1 for anything else');
   });

@@ -4,13 +4,13 @@ import { isHttpsClient } from '../../../foundation/tls/index.ts';
 import { currentContext, type GrpcConnections, runInContext } from '../../../network/calls/index.ts';
 import type { ServerCall } from '../../../network/grpc/index.ts';
 import { identityHeader } from '../../../network/identity/index.ts';
-import { type ActiveConfig, leadsToService } from '../active-config.ts';
-import { admit } from '../admission.ts';
+import { type ActiveGatewayConfig, leadsToService } from '../active-config.ts';
+import { admitGatewayRequest } from '../admission.ts';
 import type { RouteRules } from '../config/index.ts';
-import { hashKey } from '../core/client.ts';
+import { balancingKeyOf } from '../core/client.ts';
 import { droppedFromRequests, requestHeadersDroppedWithToken } from '../forward/headers.ts';
 import { clientOriginFromHeaders } from '../forwarded.ts';
-import { badCredentials, noCredentials, type Refusal } from '../refusals.ts';
+import { badCredentials, type GatewayRefusal, noCredentials } from '../refusals.ts';
 import { type AuthenticatedUser, parseBearerToken, shouldDropBearerToken } from '../users.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import { requestFields } from './headers.ts';
@@ -24,7 +24,7 @@ const procedurePath = /^\/\w[\w.]*\/\w+$/;
  */
 export async function forwardGrpc(
   client: ServerCall,
-  activeConfig: ActiveConfig,
+  activeConfig: ActiveGatewayConfig,
   connections: GrpcConnections,
 ): Promise<void> {
   const path = client.headers[':path'] ?? '';
@@ -47,7 +47,7 @@ export async function forwardGrpc(
 async function userOf(
   { headers }: ServerCall,
   { auth, service }: RouteRules,
-  { users, options }: ActiveConfig,
+  { users, options }: ActiveGatewayConfig,
 ): Promise<AuthenticatedUser | undefined> {
   if (auth === 'none' || options.isLab) return undefined;
   if (headers.authorization === undefined) {
@@ -64,7 +64,7 @@ function passOn(
   client: ServerCall,
   route: RouteRules,
   user: AuthenticatedUser | undefined,
-  activeConfig: ActiveConfig,
+  activeConfig: ActiveGatewayConfig,
   connections: GrpcConnections,
 ): void {
   const { headers, stream, deadlineMs } = client;
@@ -83,7 +83,7 @@ function passOn(
   );
   const who = { address: addressKey(origin.address), user: user?.identity.user };
   const known = { valueOf: (name: string) => [headers[name]].flat()[0] };
-  const admitted = admit(activeConfig, route, who, known);
+  const admitted = admitGatewayRequest(activeConfig, route, who, known);
   if (typeof admitted !== 'string') throw errorOf(admitted);
   const context = must(currentContext(), 'the context of a call');
   const dropped = shouldDropBearerToken(route, user) ? requestHeadersDroppedWithToken : droppedFromRequests;
@@ -96,7 +96,7 @@ function passOn(
     connections,
     path,
     fields,
-    key: hashKey(route.hashBy, who, known),
+    key: balancingKeyOf(route.hashBy, who, known),
     attemptsMax: route.attemptsMax,
     timeoutMs: deadlineMs === undefined ? undefined : deadlineMs - host.clock.nowMs(),
     responseTimeoutMs: route.ownTimeoutMs,
@@ -116,7 +116,7 @@ function passOn(
  * Converts an HTTP refusal to a gRPC error, since the gateway refuses requests for the same reasons in both
  * protocols.
  */
-function errorOf({ status, message, retryAfterS }: Refusal): HoldfastError {
+function errorOf({ status, message, retryAfterS }: GatewayRefusal): HoldfastError {
   const options = retryAfterS === undefined ? {} : { retryAfterMs: retryAfterS * 1_000 };
   return new HoldfastError(refusal(status, message).code, message, options);
 }

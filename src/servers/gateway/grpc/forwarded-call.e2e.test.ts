@@ -10,15 +10,16 @@ import {
   resetFrame,
   settingsAckFrame,
 } from './testing/frames.ts';
-import { post, Stage } from './testing/stage.ts';
-import type { Instance, Text } from './testing/subject.ts';
+import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
+import type { GrpcTestInstance, TextMessage } from './testing/subject.ts';
 
-const stage = new Stage();
+const stage = new GrpcGatewayFixture();
 
 afterEach(() => stage.clear());
 
 const large = 'x'.repeat(50_000);
-const idle = ({ grpc }: Instance): Promise<void> => new Promise((resolve) => grpc.whenIdle(resolve));
+const idle = ({ grpc }: GrpcTestInstance): Promise<void> =>
+  new Promise((resolve) => grpc.whenIdle(resolve));
 
 /** Resolves once the count has stopped changing. */
 async function settled(count: () => number): Promise<void> {
@@ -64,7 +65,7 @@ describe('forwarded gRPC call', () => {
     });
     const client = stage.client((await stage.gateway([port])).service.address);
     let sent = 0;
-    async function* requests(): AsyncGenerator<Text> {
+    async function* requests(): AsyncGenerator<TextMessage> {
       for (; sent < 400; sent++) yield { value: large };
     }
     const answer = client.gather(requests());
@@ -113,7 +114,7 @@ describe('forwarded gRPC call', () => {
     });
     const client = stage.client((await stage.gateway([instance.port])).service.address);
     const finished = Promise.withResolvers<void>();
-    async function* endless(): AsyncGenerator<Text> {
+    async function* endless(): AsyncGenerator<TextMessage> {
       try {
         for (;;) yield { value: large };
       } finally {
@@ -125,11 +126,11 @@ describe('forwarded gRPC call', () => {
   });
 
   it('fails without a retry when the instance dies after receiving it', async () => {
-    const heard: Instance[] = [];
-    const instances: Instance[] = [];
+    const heard: GrpcTestInstance[] = [];
+    const instances: GrpcTestInstance[] = [];
     for (const index of [0, 1]) {
-      const dies = async (text: Text, { signal }: GrpcCall): Promise<Text> => {
-        const instance = instances[index] as Instance;
+      const dies = async (text: TextMessage, { signal }: GrpcCall): Promise<TextMessage> => {
+        const instance = instances[index] as GrpcTestInstance;
         heard.push(instance);
         instance.kill();
         await once(signal, 'abort');
@@ -190,7 +191,11 @@ describe('forwarded gRPC call', () => {
     });
     const { service } = await stage.gateway([refusing.port, refusing.port]);
     const frame = Buffer.alloc(2 * limits.repeatedBodyBytesMax);
-    const { headers } = await post(stage.session(service.address), { ':path': '/test.Subject/Say' }, frame);
+    const { headers } = await postGrpcRequest(
+      stage.session(service.address),
+      { ':path': '/test.Subject/Say' },
+      frame,
+    );
     expect(headers['grpc-status']).toBe('14');
     expect(headers['grpc-message']).toContain('cannot be sent again');
   });
@@ -244,7 +249,7 @@ describe('forwarded gRPC call', () => {
     const { service } = await stage.gateway([port]);
     const session = stage.session(service.address);
     const goaway = once(session, 'goaway');
-    const answer = post(session, { ':path': '/test.Subject/List' }, Buffer.alloc(5));
+    const answer = postGrpcRequest(session, { ':path': '/test.Subject/List' }, Buffer.alloc(5));
     await begun.promise;
     const drained = service.drain();
     await goaway;

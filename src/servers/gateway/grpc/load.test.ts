@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { connectionPreface, headersFrame } from './testing/frames.ts';
-import { post, Stage } from './testing/stage.ts';
-import type { echoHandlers, Instance } from './testing/subject.ts';
+import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
+import type { echoHandlers, GrpcTestInstance } from './testing/subject.ts';
 
-const stage = new Stage();
+const stage = new GrpcGatewayFixture();
 
 afterEach(() => stage.clear());
 
@@ -19,7 +19,7 @@ const silent: Pick<typeof echoHandlers, 'say'> = {
   },
 };
 
-const inFlight = ({ grpc }: Instance) => expect.poll(() => grpc.callsUnderWay);
+const inFlight = ({ grpc }: GrpcTestInstance) => expect.poll(() => grpc.callsUnderWay);
 
 describe('load limits for gRPC calls', () => {
   it('counts calls against the in-flight limit, and frees their slots when they end', async () => {
@@ -27,14 +27,14 @@ describe('load limits for gRPC calls', () => {
     const services = { subject: { inFlightMax: 2, queueLengthMax: 0 } };
     const { service } = await stage.gateway([instance.port], {}, { services });
     const taken = stage.session(service.address);
-    for (let call = 0; call < 2; call++) post(taken, say, emptyFrame).catch(() => {});
+    for (let call = 0; call < 2; call++) postGrpcRequest(taken, say, emptyFrame).catch(() => {});
     await inFlight(instance).toBe(2);
     const session = stage.session(service.address);
-    const { headers } = await post(session, say, emptyFrame);
+    const { headers } = await postGrpcRequest(session, say, emptyFrame);
     expect(headers).toMatchObject({ 'grpc-status': '14', 'grpc-retry-pushback-ms': '1000' });
     taken.destroy();
     await inFlight(instance).toBe(0);
-    post(session, say, emptyFrame).catch(() => {});
+    postGrpcRequest(session, say, emptyFrame).catch(() => {});
     await inFlight(instance).toBe(1);
   });
 
@@ -43,9 +43,9 @@ describe('load limits for gRPC calls', () => {
     const services = { subject: { inFlightMax: 10 } };
     const { service } = await stage.gateway([instance.port], { priority: 'sheddable' }, { services });
     const session = stage.session(service.address);
-    for (let call = 0; call < 7; call++) post(session, say, emptyFrame).catch(() => {});
+    for (let call = 0; call < 7; call++) postGrpcRequest(session, say, emptyFrame).catch(() => {});
     await inFlight(instance).toBe(7);
-    const { headers } = await post(session, say, emptyFrame);
+    const { headers } = await postGrpcRequest(session, say, emptyFrame);
     expect(headers).toMatchObject({ 'grpc-status': '14', 'grpc-retry-pushback-ms': '1000' });
   });
 
@@ -54,7 +54,7 @@ describe('load limits for gRPC calls', () => {
     const services = { subject: { loadAlertPerS: 3 } };
     const { service, logged } = await stage.gateway([port], {}, { services });
     const session = stage.session(service.address);
-    for (let call = 0; call < 4; call++) await post(session, say, emptyFrame);
+    for (let call = 0; call < 4; call++) await postGrpcRequest(session, say, emptyFrame);
     const text = `ALERT: Load on subject [127.0.0.1:${port}] has exceeded 3 req/s`;
     expect(logged.join('')).toContain(text);
   });
@@ -72,7 +72,9 @@ describe('load limits for gRPC calls', () => {
     const flood = await connect();
     flood.write(Buffer.concat([connectionPreface, ...calls]));
     await inFlight(instance).toBe(callsMax);
-    expect((await post(session, { ':path': '/test.Subject/List' }, emptyFrame)).trailers).toMatchObject({
+    expect(
+      (await postGrpcRequest(session, { ':path': '/test.Subject/List' }, emptyFrame)).trailers,
+    ).toMatchObject({
       'grpc-status': '0',
     });
     expect(instance.grpc.callsUnderWay).toBe(callsMax);

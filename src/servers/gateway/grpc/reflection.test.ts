@@ -5,8 +5,8 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createCalls, fixedDiscovery, instanceAt } from '../../../network/calls/index.ts';
 import { grpcService, Health, ServerReflection } from '../../../network/grpc/index.ts';
 import { textService } from '../../../network/grpc/testing/index.ts';
-import { fixedSource } from '../config/index.ts';
-import { gateway } from '../service.ts';
+import { fixedConfigSource } from '../config/index.ts';
+import { gatewayService } from '../service.ts';
 import { addCleanup } from '../testing/stage.ts';
 
 /** Returns what grpcurl queries: the services that reflection lists, and whether it describes Health. */
@@ -31,9 +31,9 @@ it('reflection lists Health, and a gateway forwards reflection only if it has a 
   const service = await startUnderTest({ grpc: () => [grpcService(desc, { say: () => ({}) } as never)] });
   addCleanup(() => service.stop());
   const through = async (prefix: string) => {
-    const source = fixedSource({ routes: [{ prefix, service: 'echo' }] });
+    const source = fixedConfigSource({ routes: [{ prefix, service: 'echo' }] });
     const front = await startUnderTest({
-      ...gateway(source),
+      ...gatewayService(source),
       addresses: () => ({ echo: service.service.address }),
     });
     addCleanup(() => front.stop());

@@ -1,12 +1,12 @@
 import { runService } from '../../../application/service/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { openGatewaySource } from '../config/index.ts';
-import { gateway } from '../service.ts';
+import { gatewayService } from '../service.ts';
 
 // As the gateway's own main.ts, but without a registry: the service `up` has one instance, at UPSTREAM.
 const { UPSTREAM = '' } = process.env;
 const source = await openGatewaySource(process.env);
 await runService(
-  { ...gateway(source), addresses: () => ({ up: UPSTREAM }) },
+  { ...gatewayService(source), addresses: () => ({ up: UPSTREAM }) },
   { host: nodeHost({ faultsAllowed: false }), port: 0 },
 );

@@ -11,8 +11,8 @@ import { RawConnection } from '../../../application/service/testing/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
 import { registryService } from '../../registry/service.ts';
-import { fixedSource } from '../config/index.ts';
-import { type GatewayOptions, gateway } from '../service.ts';
+import { fixedConfigSource } from '../config/index.ts';
+import { type GatewayOptions, gatewayService } from '../service.ts';
 
 /** Registers a cleanup. Cleanups run after the test, in reverse order. */
 export function addCleanup(cleanup: () => unknown): void {
@@ -33,7 +33,7 @@ export async function instance(answer: RequestListener): Promise<{ port: number;
 }
 
 /** Starts a raw TCP instance, which can send arbitrary bytes. */
-export async function rawInstance(talk: (socket: Socket) => void): Promise<{ port: number }> {
+export async function startRawInstance(talk: (socket: Socket) => void): Promise<{ port: number }> {
   const sockets = new Set<Socket>();
   const server = createRawServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);
@@ -59,7 +59,7 @@ export async function startGatewayForPort(
   ];
   const { defaults, services, checkEveryMs } = options;
   const definition = {
-    ...gateway(fixedSource({ routes, defaults, services }), { checkEveryMs }),
+    ...gatewayService(fixedConfigSource({ routes, defaults, services }), { checkEveryMs }),
     addresses: () => ({ up: `http://127.0.0.1:${port}`, down: 'http://127.0.0.1:1' }),
   };
   const service = await startService(definition, {
@@ -71,7 +71,7 @@ export async function startGatewayForPort(
   return service;
 }
 
-export async function client(service: RunningService): Promise<RawConnection> {
+export async function connectRawClient(service: RunningService): Promise<RawConnection> {
   const connection = await RawConnection.open(service.port);
   addCleanup(() => connection.close());
   return connection;
@@ -87,7 +87,7 @@ export async function waitForText(connection: RawConnection, text: string): Prom
 }
 
 /** A registry that lists instances of this service at these ports, and nothing else. Returns its address. */
-export async function registryOf(service: string, ports: readonly number[]): Promise<string> {
+export async function startRegistryWith(service: string, ports: readonly number[]): Promise<string> {
   const registry = await startService(registryService({ warmingMs: 0 }), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },

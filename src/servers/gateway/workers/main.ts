@@ -3,16 +3,16 @@ import { startService } from '../../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
 import { must } from '../../../foundation/std/index.ts';
 import { openGatewaySource } from '../config/index.ts';
-import { gateway } from '../service.ts';
-import type { WorkerSetting } from './workers.ts';
+import { gatewayService } from '../service.ts';
+import type { GatewayWorkerConfig } from './workers.ts';
 
 /** An additional worker: a complete gateway in its own thread, on the first worker's port. */
-const { port, number, sharing } = workerData as WorkerSetting;
+const { port, number, sharing } = workerData as GatewayWorkerConfig;
 const channel = must(parentPort, 'channel to the first worker');
 
 const instance = `${process.env.HOLDFAST_INSTANCE ?? 'gateway'}.${number}`;
 const service = await startService(
-  gateway(await openGatewaySource(process.env), { sharing, isFurtherWorker: true }),
+  gatewayService(await openGatewaySource(process.env), { sharing, isFurtherWorker: true }),
   {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
     env: { ...process.env, PORT: String(port), HOLDFAST_INSTANCE: instance },

@@ -1,7 +1,7 @@
 import type { Random } from '../../../foundation/host/index.ts';
 import { createSigningKey, type SigningKey } from '../../../network/identity/index.ts';
 import { limits } from '../core/limits.ts';
-import { RateTable } from '../core/rate-table.ts';
+import { RateLimitTable } from '../core/rate-table.ts';
 
 /** The state that all workers of a gateway share. It can be passed between threads. */
 export interface CrossWorkerState {
@@ -19,7 +19,7 @@ export interface CrossWorkerState {
 export async function createCrossWorkerState(workers: number, random: Random): Promise<CrossWorkerState> {
   return {
     workers,
-    rates: RateTable.memoryFor(limits.rateClientsMax, [random.u32(), random.u32()]),
+    rates: RateLimitTable.memoryFor(limits.rateClientsMax, [random.u32(), random.u32()]),
     signingKey: await createSigningKey(),
     revocations: `revocations ${random.u32()}`,
     metrics: `metrics ${random.u32()}`,

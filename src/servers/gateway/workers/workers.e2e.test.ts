@@ -5,10 +5,10 @@ import { describe, expect, it } from 'vitest';
 import { freePort, ServiceProcess } from '../../../application/service/testing/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
-import { addCleanup, instance, registryOf } from '../testing/stage.ts';
+import { addCleanup, instance, startRegistryWith } from '../testing/stage.ts';
 import { readPortSharing } from './port-sharing.ts';
 import { createCrossWorkerState } from './sharing.ts';
-import { Workers } from './workers.ts';
+import { GatewayWorkerPool } from './workers.ts';
 
 /** Starts a gateway process with three workers in front of one service. */
 async function threeWorkers(route: object): Promise<ServiceProcess> {
@@ -17,7 +17,7 @@ async function threeWorkers(route: object): Promise<ServiceProcess> {
     port: await freePort(),
     env: {
       HOLDFAST_WORKERS: '3',
-      HOLDFAST_REGISTRY: await registryOf('up', [port]),
+      HOLDFAST_REGISTRY: await startRegistryWith('up', [port]),
       HOLDFAST_ROUTES: JSON.stringify([{ prefix: '/up', service: 'up', ...route }]),
     },
   });
@@ -114,7 +114,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
     const port = await freePort();
     const env = {
       HOLDFAST_SHARE_PORT: 'on',
-      HOLDFAST_REGISTRY: await registryOf('up', [upstream]),
+      HOLDFAST_REGISTRY: await startRegistryWith('up', [upstream]),
       HOLDFAST_ROUTES: JSON.stringify([{ prefix: '/up', service: 'up', rateLimit: false }]),
     };
     let serving = await new ServiceProcess('src/servers/gateway/main.ts', { port, env }).start();
@@ -137,7 +137,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
     const host = nodeHost({ faultsAllowed: false });
     const lines: string[] = [];
     const log = createLogger({ format: 'text', level: 'info', write: (line) => lines.push(line) });
-    const workers = new Workers({
+    const workers = new GatewayWorkerPool({
       clock: host.clock,
       log,
       port,

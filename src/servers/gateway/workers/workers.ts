@@ -5,14 +5,14 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { CrossWorkerState } from './sharing.ts';
 
-export interface WorkersOptions {
+export interface GatewayWorkerPoolOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly sharing: CrossWorkerState;
   readonly port: number;
 }
 
-export interface WorkerSetting {
+export interface GatewayWorkerConfig {
   readonly port: number;
   /** The worker's number. Worker 1 runs in the main thread. */
   readonly number: number;
@@ -23,12 +23,12 @@ export interface WorkerSetting {
  * The further workers of a gateway: threads that listen on its port, too. One that fails is replaced. They
  * drain when the first one does.
  */
-export class Workers {
-  readonly #options: WorkersOptions;
+export class GatewayWorkerPool {
+  readonly #options: GatewayWorkerPoolOptions;
   readonly #threads = new Set<Worker>();
   #isEnding = false;
 
-  constructor(options: WorkersOptions) {
+  constructor(options: GatewayWorkerPoolOptions) {
     this.#options = options;
     for (let number = 2; number <= options.sharing.workers; number++) this.#start(number);
   }
@@ -64,7 +64,7 @@ export class Workers {
 
   #start(number: number): void {
     const { clock, log, port, sharing } = this.#options;
-    const workerData: WorkerSetting = { port, number, sharing };
+    const workerData: GatewayWorkerConfig = { port, number, sharing };
     const thread = new Worker(new URL('./main.ts', import.meta.url), { workerData });
     this.#threads.add(thread);
     thread.on('error', (error) => log.error({ status: 'worker failed', worker: number, error }));

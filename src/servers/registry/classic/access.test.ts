@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { KeylessAccess } from './access.ts';
+import { KeylessRegistrationPolicy } from './access.ts';
 
 const lab = (allow?: string, listensOn = '127.0.0.1') =>
-  new KeylessAccess({ auth: 'lab', allow, listensOn });
+  new KeylessRegistrationPolicy({ auth: 'lab', allow, listensOn });
 
 describe('registration without a cluster key', () => {
   it('denies keyless registration outside lab mode, even for hosts in REGISTER_ALLOW', () => {
-    const access = new KeylessAccess({
+    const access = new KeylessRegistrationPolicy({
       auth: undefined,
       allow: '10.0.0.0/8,localhost',
       listensOn: '0.0.0.0',
@@ -77,22 +77,26 @@ describe('registration without a cluster key', () => {
 
 describe('AUTH', () => {
   it.each(['lab', ' LAB '])('enables lab mode for the value %j', (auth) => {
-    expect(new KeylessAccess({ auth, allow: undefined, listensOn: 'localhost' }).isLab).toBe(true);
+    expect(new KeylessRegistrationPolicy({ auth, allow: undefined, listensOn: 'localhost' }).isLab).toBe(
+      true,
+    );
   });
 
   it('leaves lab mode off when blank, and rejects any other value', () => {
     for (const auth of [undefined, '', ' ']) {
-      expect(new KeylessAccess({ auth, allow: undefined, listensOn: '127.0.0.1' }).isLab).toBe(false);
+      expect(new KeylessRegistrationPolicy({ auth, allow: undefined, listensOn: '127.0.0.1' }).isLab).toBe(
+        false,
+      );
     }
-    expect(() => new KeylessAccess({ auth: 'labs', allow: undefined, listensOn: '127.0.0.1' })).toThrow(
-      'AUTH must be lab, or not be set; not "labs".',
-    );
+    expect(
+      () => new KeylessRegistrationPolicy({ auth: 'labs', allow: undefined, listensOn: '127.0.0.1' }),
+    ).toThrow('AUTH must be lab, or not be set; not "labs".');
   });
 
   it.each(['0.0.0.0', '::', '192.168.1.5', 'registry.example'])('rejects lab mode on %s', (listensOn) => {
     expect(() => lab(undefined, listensOn)).toThrow(/^AUTH=lab is for this machine alone, and HOST=/);
     // Without lab mode, the listen address is not checked.
-    expect(new KeylessAccess({ auth: '', allow: undefined, listensOn }).isLab).toBe(false);
+    expect(new KeylessRegistrationPolicy({ auth: '', allow: undefined, listensOn }).isLab).toBe(false);
   });
 
   it.each(['127.0.0.1', '::1', 'localhost', '127.8.8.8'])('allows lab mode on %s', (listensOn) => {

@@ -17,7 +17,7 @@ export interface AccessOptions {
  * on an allowlist. This matters because passwords are sent to registered hosts. Names are compared as written
  * and not resolved, because DNS may change at any moment.
  */
-export class KeylessAccess {
+export class KeylessRegistrationPolicy {
   readonly isLab: boolean;
   readonly #names = new Set<string>();
   readonly #addresses = new BlockList();

@@ -15,7 +15,7 @@ import { SerialTaskQueue } from './one-at-a-time.ts';
 import {
   describeListingRefusal,
   findListing,
-  isProbed,
+  isProbedListing,
   listProbedInstance,
   unreadableStoreResult,
 } from './probed-listing.ts';
@@ -239,7 +239,7 @@ export class ClassicRegistry {
     if (listed === unreadableStoreResult || !this.#isCurrent(enrolled)) return false;
     // The instance has failed its probes again in the meantime.
     if (!this.#probing.isListed(enrolment.id)) return false;
-    const isOurs = listed !== undefined && isProbed(listed, enrolment);
+    const isOurs = listed !== undefined && isProbedListing(listed, enrolment);
     enrolled.incarnation = isOurs ? listed.incarnation : newIncarnation(this.#host);
     return true;
   }
@@ -337,7 +337,7 @@ function reportText(report: ProbingReport): string {
 /** Adopts the incarnation under which another registry has listed the same instance. */
 function adopt(enrolled: Enrolled, outcome: PutOutcome): boolean {
   if (outcome.result !== 'fenced' || outcome.by === undefined) return false;
-  if (!isProbed(outcome.by, enrolled.enrolment)) return false;
+  if (!isProbedListing(outcome.by, enrolled.enrolment)) return false;
   enrolled.incarnation = outcome.by.incarnation;
   return true;
 }

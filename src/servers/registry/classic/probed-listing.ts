@@ -38,7 +38,7 @@ export async function findListing(
 }
 
 /** Whether it is listed because some registry probes it. */
-export function isProbed(instance: Instance, { host, port }: Enrolment): boolean {
+export function isProbedListing(instance: Instance, { host, port }: Enrolment): boolean {
   return instance.metadata?.[probedKey] === probePath && instance.host === host && instance.port === port;
 }
 

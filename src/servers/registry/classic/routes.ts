@@ -6,7 +6,7 @@ import {
   type RegistryStore,
   limits as registryLimits,
 } from '../../../network/registry/index.ts';
-import { KeylessAccess } from './access.ts';
+import { KeylessRegistrationPolicy } from './access.ts';
 import { ClassicRegistry, type RegisterOutcome } from './classic-registry.ts';
 import type { EnrolmentStore, StorageFailure } from './enrolments.ts';
 import { limits } from './limits.ts';
@@ -25,7 +25,7 @@ export async function addClassicRegistration(
   enrolments?: EnrolmentStore,
 ): Promise<ClassicRegistrationHooks> {
   const { env, host, log } = context;
-  const access = new KeylessAccess({
+  const access = new KeylessRegistrationPolicy({
     auth: env.variables.AUTH,
     allow: env.variables.REGISTER_ALLOW,
     listensOn: env.host,
@@ -77,7 +77,7 @@ async function openEnrolments({ env, host, log }: ServiceContext): Promise<Enrol
 function addRoute(
   app: FastifyInstance,
   classic: ClassicRegistry,
-  access: KeylessAccess,
+  access: KeylessRegistrationPolicy,
   context: ServiceContext,
 ): void {
   const withKey = new WeakSet<FastifyRequest>();

@@ -6,7 +6,7 @@ import {
   newIncarnation,
   type RegistryClient,
 } from '../../../network/registry/index.ts';
-import { instanceAtStep, populationServiceName, stateAtStep } from './steps.ts';
+import { instanceAtStep, populationServiceName, stateAtLifecycleStep } from './steps.ts';
 
 /** The lease is long, so that it survives a busy machine. These tests are not about lease expiry. */
 const leaseMs = 30_000;
@@ -23,7 +23,7 @@ const members = new Map<number, Member>();
 
 parentPort?.on('message', ({ number, step }: { readonly number: number; readonly step: number }) => {
   const member = members.get(number) ?? start(number, step);
-  const state = stateAtStep(step);
+  const state = stateAtLifecycleStep(step);
   if (state === 'starting') member.announcement = announce(member.client, number, step);
   else if (state === 'gone') member.announcement?.withdraw(() => {});
   else member.announcement?.setState(state);

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { firstStep, stateAtStep } from './steps.ts';
+import { firstLifecycleStep, stateAtLifecycleStep } from './steps.ts';
 import { CheckingWatcher } from './watcher.ts';
 
 /** A large set of instances and their watchers. */
@@ -16,7 +16,7 @@ export class InstancePopulation {
   }
 
   add(count: number): void {
-    for (let added = 0; added < count; added++) this.#set(this.#steps.length, firstStep);
+    for (let added = 0; added < count; added++) this.#set(this.#steps.length, firstLifecycleStep);
   }
 
   /** Adds instances and resolves when all are listed. */
@@ -47,7 +47,7 @@ export class InstancePopulation {
   /** Advances each instance until it is ready, in this incarnation or the next. */
   advanceToReady(): void {
     this.#steps.forEach((step, number) => {
-      for (let next = step; stateAtStep(next) !== 'ready'; next++) this.#set(number, next + 1);
+      for (let next = step; stateAtLifecycleStep(next) !== 'ready'; next++) this.#set(number, next + 1);
     });
   }
 

@@ -5,9 +5,9 @@ const states: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'drain
 
 export const populationServiceName = 'many';
 
-export const firstStep = states.indexOf('ready');
+export const firstLifecycleStep = states.indexOf('ready');
 
-export function stateAtStep(step: number): InstanceState | 'gone' {
+export function stateAtLifecycleStep(step: number): InstanceState | 'gone' {
   return states[step % states.length] as InstanceState | 'gone';
 }
 
@@ -19,7 +19,7 @@ export function lastStepOfIncarnation(step: number): number {
 /** Returns the instance at a step where it is registered. Its weight encodes the incarnation's number. */
 export function instanceAtStep(step: number, number: number, incarnation: string): Instance {
   const life = Math.floor(step / states.length);
-  const state = stateAtStep(step);
+  const state = stateAtLifecycleStep(step);
   return {
     id: String(number).padStart(6, '0'),
     incarnation,

@@ -1,7 +1,12 @@
 import type { DiscoveryView, Instance } from '../../../network/calls/index.ts';
 import { createRegistryClient, type RegistryClient } from '../../../network/registry/index.ts';
 import { testHost } from './registry-under-test.ts';
-import { lastStepOfIncarnation, lifecycleStepOf, populationServiceName, stateAtStep } from './steps.ts';
+import {
+  lastStepOfIncarnation,
+  lifecycleStepOf,
+  populationServiceName,
+  stateAtLifecycleStep,
+} from './steps.ts';
 
 /** Checks each view against the previous one and against the real state of the instances. */
 export class CheckingWatcher {
@@ -20,7 +25,7 @@ export class CheckingWatcher {
 
   /** Whether it shows every instance as it is, and no other. */
   get isRight(): boolean {
-    const there = this.#real.filter((step) => stateAtStep(step) !== 'gone').length;
+    const there = this.#real.filter((step) => stateAtLifecycleStep(step) !== 'gone').length;
     return (
       there === this.#shown.length &&
       this.#shown.every((each) => lifecycleStepOf(each) === this.#real[Number(each.id)])

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import { Lru } from './lru.ts';
+import { LruMap } from './lru.ts';
 
 /** The result of a load. A value of `undefined` means that the key does not exist. */
 export type Loaded<Value> =
@@ -40,8 +40,8 @@ export interface LoadInFlight<Each extends WaitingReader> {
  */
 export class CacheStore<Value, Each extends WaitingReader> {
   /** Negative entries have their own capacity, so reads of missing keys cannot evict values. */
-  readonly #existing: Lru<CachedValue<Value>>;
-  readonly #absent: Lru<CachedValue<Value>>;
+  readonly #existing: LruMap<CachedValue<Value>>;
+  readonly #absent: LruMap<CachedValue<Value>>;
   readonly #fills = new Map<string, LoadInFlight<Each>>();
   #version = 0;
   #trustedUntilMs = Number.POSITIVE_INFINITY;
@@ -49,8 +49,8 @@ export class CacheStore<Value, Each extends WaitingReader> {
   #evicted = 0;
 
   constructor(entriesMax: number) {
-    this.#existing = new Lru(entriesMax);
-    this.#absent = new Lru(entriesMax);
+    this.#existing = new LruMap(entriesMax);
+    this.#absent = new LruMap(entriesMax);
   }
 
   /** The version of the latest fill. Later fills have higher versions. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { forSeeds } from '../../../foundation/std/testing/index.ts';
-import { Lru } from './lru.ts';
+import { forEachSeed } from '../../../foundation/std/testing/index.ts';
+import { LruMap } from './lru.ts';
 
 /** A reference model of an LRU: a list with the most recently used entry first. */
 class Model {
@@ -31,9 +31,9 @@ class Model {
 }
 
 it('Lru behaves like the reference model under random operations', () => {
-  forSeeds(100, (prng) => {
+  forEachSeed(100, (prng) => {
     const room = prng.below(6);
-    const lru = new Lru<number>(room);
+    const lru = new LruMap<number>(room);
     const model = new Model(room);
     for (let step = 0; step < 100; step++) {
       const key = `${prng.below(9)}`;

@@ -11,7 +11,7 @@ interface Place<Value> {
  * Invariant: the list from `#newest` along `older` to `#oldest` holds each entry once, in the order of last
  * use.
  */
-export class Lru<Value> {
+export class LruMap<Value> {
   readonly #entriesMax: number;
   readonly #places = new Map<string, Place<Value>>();
   #newest: Place<Value> | undefined;

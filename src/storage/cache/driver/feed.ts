@@ -10,7 +10,7 @@ import {
 } from '../core/follower.ts';
 import type { FeedEvent } from '../events.ts';
 import { limits } from '../limits.ts';
-import { decodeGrant, decodeInvalidation, encodeNumber, messageKinds } from '../wire.ts';
+import { cacheMessageKinds, decodeInvalidation, decodeLeaseGrant, encodeNumber } from '../wire.ts';
 
 export interface InvalidationFeedOptions {
   readonly host: LinkHost;
@@ -79,7 +79,7 @@ export class InvalidationFeed {
   close(done: () => void): void {
     this.#isClosed = true;
     this.#stopServing();
-    this.#link.send(messageKinds.leave, new Uint8Array(0));
+    this.#link.send(cacheMessageKinds.leave, new Uint8Array(0));
     this.#links.close(done);
   }
 
@@ -87,7 +87,7 @@ export class InvalidationFeed {
    * The request time is rounded down to whole milliseconds, so that the lease may end early but never late.
    */
   #requestLease(): void {
-    this.#link.send(messageKinds.ask, encodeNumber(Math.floor(this.#clock.nowMs())));
+    this.#link.send(cacheMessageKinds.ask, encodeNumber(Math.floor(this.#clock.nowMs())));
     this.#renewal = this.#clock.setTimer(limits.renewMs, () => this.#requestLease());
   }
 
@@ -103,7 +103,7 @@ export class InvalidationFeed {
         this.#drop(effect.keys);
         return;
       case 'confirm':
-        this.#link.send(messageKinds.confirm, encodeNumber(effect.number));
+        this.#link.send(cacheMessageKinds.confirm, encodeNumber(effect.number));
         return;
       case 'trust':
         this.#trust(effect.untilMs);
@@ -146,8 +146,8 @@ export class InvalidationFeed {
 /** Returns undefined for an invalid message. */
 function eventOf(kind: number, payload: Uint8Array, nowMs: number): FollowerEvent | undefined {
   try {
-    if (kind === messageKinds.grant) return { type: 'granted', ...decodeGrant(payload), nowMs };
-    return kind === messageKinds.told ? { type: 'told', ...decodeInvalidation(payload) } : undefined;
+    if (kind === cacheMessageKinds.grant) return { type: 'granted', ...decodeLeaseGrant(payload), nowMs };
+    return kind === cacheMessageKinds.told ? { type: 'told', ...decodeInvalidation(payload) } : undefined;
   } catch (error) {
     if (error instanceof MalformedBytes) return undefined;
     throw error;

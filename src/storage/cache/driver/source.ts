@@ -11,7 +11,7 @@ import { type Link, type LinkHost, Links } from '../../../network/link/index.ts'
 import { InvalidationPublisher, type PublisherEffect, type PublisherEvent } from '../core/publisher.ts';
 import type { SourceEvent } from '../events.ts';
 import { limits } from '../limits.ts';
-import { decodeNumber, encodeGrant, encodeInvalidation, messageKinds } from '../wire.ts';
+import { cacheMessageKinds, decodeNumber, encodeInvalidation, encodeLeaseGrant } from '../wire.ts';
 
 export interface InvalidationSourceOptions {
   readonly host: LinkHost;
@@ -106,12 +106,14 @@ export class InvalidationSource {
       // A message that the link refuses is lost, and the subscriber notices the gap in the numbers.
       case 'grant': {
         const { askedMs, number } = effect;
-        const grant = encodeGrant({ askedMs, leaseMs: limits.leaseMs, number });
-        this.#up.get(effect.to)?.send(messageKinds.grant, grant);
+        const grant = encodeLeaseGrant({ askedMs, leaseMs: limits.leaseMs, number });
+        this.#up.get(effect.to)?.send(cacheMessageKinds.grant, grant);
         return;
       }
       case 'tell':
-        this.#up.get(effect.to)?.send(messageKinds.told, encodeInvalidation(effect.number, effect.keys));
+        this.#up
+          .get(effect.to)
+          ?.send(cacheMessageKinds.told, encodeInvalidation(effect.number, effect.keys));
         return;
       case 'done':
         this.#clock.setTimer(0, effect.done);
@@ -153,10 +155,11 @@ function eventOf(
   nowMs: number,
 ): PublisherEvent | undefined {
   try {
-    if (kind === messageKinds.ask) return { type: 'asked', from, askedMs: decodeNumber(payload), nowMs };
-    if (kind === messageKinds.confirm)
+    if (kind === cacheMessageKinds.ask)
+      return { type: 'asked', from, askedMs: decodeNumber(payload), nowMs };
+    if (kind === cacheMessageKinds.confirm)
       return { type: 'confirmed', from, number: decodeNumber(payload), nowMs };
-    return kind === messageKinds.leave ? { type: 'left', from, nowMs } : undefined;
+    return kind === cacheMessageKinds.leave ? { type: 'left', from, nowMs } : undefined;
   } catch (error) {
     if (error instanceof MalformedBytes) return undefined;
     throw error;

@@ -18,7 +18,7 @@ export interface OriginResponse {
 }
 
 /** One incarnation of the process that owns the values. */
-export class Origin {
+export class SimulatedOrigin {
   readonly source: InvalidationSource;
   readonly events: SourceEvent[] = [];
   readonly #ledger: StaleReadChecker;

@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import { calm, createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
 import { StaleReadChecker } from './ledger.ts';
-import { Origin, originName } from './origin.ts';
+import { originName, SimulatedOrigin } from './origin.ts';
 import { CachedReader } from './reader.ts';
 
 /** An origin and its cached readers, each on a fault-free simulated machine. */
@@ -9,12 +9,12 @@ export class CacheSimulation {
   readonly simulation: Simulation = createSimulation({ seed: 7, profile: calm });
   readonly ledger = new StaleReadChecker();
   readonly #readers = new Map<string, CachedReader>();
-  #origin: Origin | undefined;
+  #origin: SimulatedOrigin | undefined;
 
   constructor(...readers: readonly string[]) {
     const { simulation, ledger } = this;
     simulation.host(originName).boot((host) => {
-      this.#origin = new Origin(simulation, host, ledger);
+      this.#origin = new SimulatedOrigin(simulation, host, ledger);
     });
     for (const name of readers) {
       simulation.host(name).boot((host) => {
@@ -27,7 +27,7 @@ export class CacheSimulation {
   }
 
   /** The origin's current incarnation. */
-  get origin(): Origin {
+  get origin(): SimulatedOrigin {
     return must(this.#origin, 'the origin');
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { encodeGreeting, encodeJoin, encodeVerdict, messageKinds } from '../messages.ts';
-import { CoreNetwork } from '../testing/core-network.ts';
+import { ManualReplicaNetwork } from '../testing/core-network.ts';
 import { testId } from '../testing/records.ts';
 import type { IncomingSnapshot } from './events.ts';
 import { SnapshotScan } from './scan.ts';
@@ -10,8 +10,8 @@ const [here, there] = ['a:1', 'b:1'];
 const restored = { judgement: 'restored', forgotten: undefined } as const;
 
 /** Returns a replica that its peer told to rejoin and that has sent a join request with epoch 1. */
-function joining(): CoreNetwork {
-  const network = new CoreNetwork([here, there]);
+function joining(): ManualReplicaNetwork {
+  const network = new ManualReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const verdict = {
@@ -28,7 +28,7 @@ function joining(): CoreNetwork {
 }
 
 /** Delivers a whole snapshot of the other replica. Returns whether this replica accepted it. */
-function bring(network: CoreNetwork, incoming: IncomingSnapshot): boolean {
+function bring(network: ManualReplicaNetwork, incoming: IncomingSnapshot): boolean {
   network.do(here, { type: 'snapshot-begins', incoming });
   if (!network.replica(here).isTaking(incoming)) return false;
   const scan = new SnapshotScan(network.replica(there).ledger.state);
@@ -39,7 +39,7 @@ function bring(network: CoreNetwork, incoming: IncomingSnapshot): boolean {
   return true;
 }
 
-const originOf = (network: CoreNetwork): string => network.replica(here).ledger.own.origin;
+const originOf = (network: ManualReplicaNetwork): string => network.replica(here).ledger.own.origin;
 
 describe('a joining replica', () => {
   it('a joiner takes a new origin when it receives the full snapshot that it requested', () => {
@@ -59,7 +59,7 @@ describe('a joining replica', () => {
 });
 
 it('a replica rejects a full snapshot that it did not request', () => {
-  const network = new CoreNetwork([here, there]);
+  const network = new ManualReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   expect(bring(network, { from: there, epoch: 1, isWhole: true })).toBe(false);
@@ -67,7 +67,7 @@ it('a replica rejects a full snapshot that it did not request', () => {
 
 it('a joining replica tries the next peer when its join request times out', () => {
   const others = ['b:1', 'c:1', 'd:1'];
-  const network = new CoreNetwork([here, ...others]);
+  const network = new ManualReplicaNetwork([here, ...others]);
   for (const other of others) network.link(here, other);
   network.settle();
   const verdict = { ...restored, listed: true, presenceBy: undefined, bindingBy: undefined };
@@ -80,7 +80,7 @@ it('a joining replica tries the next peer when its join request times out', () =
 });
 
 it('a replica admits no joiner while a connected peer reports it as removed', () => {
-  const network = new CoreNetwork([here, there]);
+  const network = new ManualReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const fenced = {
@@ -97,7 +97,7 @@ it('a replica admits no joiner while a connected peer reports it as removed', ()
 });
 
 it('a replica that was never admitted does not admit a member that does not know it', () => {
-  const network = new CoreNetwork([here, there]);
+  const network = new ManualReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const { ledger, exchange } = network.replica(here);
@@ -117,7 +117,7 @@ it('a replica that was never admitted does not admit a member that does not know
 });
 
 it('a replica admits no joiner while it is already sending two snapshots', () => {
-  const network = new CoreNetwork([here]);
+  const network = new ManualReplicaNetwork([here]);
   expect(joinedBy(network, 'c:1')).toBe(true);
   network.sync(here);
   expect(joinedBy(network, 'd:1')).toBe(true);
@@ -126,7 +126,7 @@ it('a replica admits no joiner while it is already sending two snapshots', () =>
 });
 
 /** Sends a join request from an unknown node and returns whether it was admitted. */
-function joinedBy(network: CoreNetwork, stranger: string): boolean {
+function joinedBy(network: ManualReplicaNetwork, stranger: string): boolean {
   const { ledger } = network.replica(here);
   const before = ledger.ownSequence;
   const node = testId(stranger.slice(0, 1));
@@ -148,7 +148,7 @@ describe('a join request from an unknown node', () => {
 
   /** Sends the request to a replica with this many members. Returns the outcome and the reported refusals. */
   function asked(members: number) {
-    const network = new CoreNetwork([here]);
+    const network = new ManualReplicaNetwork([here]);
     const { ledger } = network.replica(here);
     ledger.state.members.found([here, ...Array.from({ length: members - 1 }, (_, index) => `m${index}:1`)]);
     const isIn = joinedBy(network, stranger);
@@ -166,7 +166,7 @@ describe('a join request from an unknown node', () => {
 });
 
 it('a join in progress does not undo a concurrent removal by an operator', () => {
-  const network = new CoreNetwork([here, there]);
+  const network = new ManualReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const peer = () => network.replica(here).exchange.peer(there);

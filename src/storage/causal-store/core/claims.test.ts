@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { parseDot, parseDots, parseVector, testId } from '../testing/records.ts';
-import { ProgressClaims } from './claims.ts';
+import { ReplicaProgressTracker } from './claims.ts';
 
 const members = [testId('a'), testId('b'), testId('c')];
 
 /** `b2: a5` is the claim of b, its record 2, that covers a up to 5. */
-function claims(...lines: readonly string[]): ProgressClaims {
-  const made = new ProgressClaims();
+function claims(...lines: readonly string[]): ReplicaProgressTracker {
+  const made = new ReplicaProgressTracker();
   for (const line of lines) add(made, line);
   return made;
 }
 
-function add(to: ProgressClaims, line: string): void {
+function add(to: ReplicaProgressTracker, line: string): void {
   const [at = '', covers = ''] = line.split(': ');
   to.add(parseDot(at), parseDots(covers));
 }
@@ -36,7 +36,7 @@ describe('Claims.covered', () => {
   });
 
   it('keeps a bounded number of steps per claimer, including the first', () => {
-    const some = new ProgressClaims();
+    const some = new ReplicaProgressTracker();
     for (let at = 1; at <= 100; at++) some.add({ origin: testId('b'), sequence: at }, parseDots(`a${at}`));
     const [entry] = [...some.entries()];
     expect(entry?.steps).toHaveLength(limits.claimStepsMax);

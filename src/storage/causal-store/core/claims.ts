@@ -24,7 +24,7 @@ interface Step {
  * square of the number of starts. Invariants: a claimer's steps for an origin increase in both numbers;
  * `stable` never decreases.
  */
-export class ProgressClaims {
+export class ReplicaProgressTracker {
   readonly #steps = new Map<string, Map<string, Step[]>>();
   /** The latest claim of each incarnation. */
   readonly #latest = new Map<string, number>();

@@ -1,11 +1,11 @@
 import { limits } from '../limits.ts';
-import type { ReplicaEffect, RequestResult, StoreRequest } from './events.ts';
+import type { CausalStoreRequest, CausalStoreResult, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
 import type { JournaledState } from './ledger.ts';
 import type { Dot, StoreRecord, Write } from './record.ts';
-import { WaitingRequests, WritesAwaitingCopies } from './requests.ts';
+import { RequestsAwaitingRecords, WritesAwaitingCopies } from './requests.ts';
 import type { ApplyResult } from './state.ts';
-import { advanceToken, compactToken } from './tokens.ts';
+import { advanceCausalToken, compactCausalToken } from './tokens.ts';
 import { raiseSequence, recordIdsOf } from './vector.ts';
 
 export interface ClientRequestsOptions {
@@ -17,7 +17,7 @@ export interface ClientRequestsOptions {
 
 /** A request whose record is not durable yet. */
 interface Writing {
-  readonly request: StoreRequest;
+  readonly request: CausalStoreRequest;
   readonly dueMs: number;
 }
 
@@ -29,11 +29,11 @@ interface ViewChanging {
 /**
  * Tracks the requests that wait for a token's dependencies, for the local disk, or for other replicas' disks.
  */
-export class ClientRequests {
+export class ClientRequestTracker {
   readonly #options: ClientRequestsOptions;
-  readonly #waits: WaitingRequests;
+  readonly #waits: RequestsAwaitingRecords;
   /** Writes that wait only for a received snapshot to become durable and be published. */
-  readonly #awaitingSnapshot = new WaitingRequests(limits.durableWaitMs);
+  readonly #awaitingSnapshot = new RequestsAwaitingRecords(limits.durableWaitMs);
   /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
   /** Pending membership changes, also by sequence. */
@@ -42,7 +42,7 @@ export class ClientRequests {
 
   constructor(options: ClientRequestsOptions) {
     this.#options = options;
-    this.#waits = new WaitingRequests(options.causalWaitMs);
+    this.#waits = new RequestsAwaitingRecords(options.causalWaitMs);
   }
 
   get dueMs(): number {
@@ -56,7 +56,7 @@ export class ClientRequests {
   }
 
   /** Returns the response to a read whose token is covered, without waiting. */
-  read(key: string, token: readonly Dot[]): RequestResult | undefined {
+  read(key: string, token: readonly Dot[]): CausalStoreResult | undefined {
     const { state } = this.#options.ledger;
     if (!state.coversAll(token)) return undefined;
     const write = state.table.get(key);
@@ -66,7 +66,7 @@ export class ClientRequests {
     return { kind: 'found', value: write.value, token: seen };
   }
 
-  request(request: StoreRequest, nowMs: number, wallMs: number): void {
+  request(request: CausalStoreRequest, nowMs: number, wallMs: number): void {
     if (this.#isReady(request)) this.#execute(request, nowMs, wallMs);
     else if (request.token === 'unknown') this.#respond(request.id, { kind: 'uncovered' });
     else {
@@ -78,7 +78,7 @@ export class ClientRequests {
 
   /** Resumes the requests whose token is now covered. While the disk refuses writes, only reads proceed. */
   covered(nowMs: number, wallMs: number, takesWrites: boolean): void {
-    const isReady = (request: StoreRequest): boolean =>
+    const isReady = (request: CausalStoreRequest): boolean =>
       (takesWrites || request.kind === 'get') && this.#isReady(request);
     for (const waits of [this.#awaitingSnapshot, this.#waits]) {
       for (const request of waits.ready(isReady)) this.#execute(request, nowMs, wallMs);
@@ -157,16 +157,16 @@ export class ClientRequests {
     }
   }
 
-  readonly #isReady = (request: StoreRequest): boolean => {
+  readonly #isReady = (request: CausalStoreRequest): boolean => {
     const { state, isPublishing } = this.#options.ledger;
     if (request.token === 'unknown' || (isPublishing && request.kind !== 'get')) return false;
     return state.coversAll(request.token);
   };
 
-  #execute(request: StoreRequest, nowMs: number, wallMs: number): void {
+  #execute(request: CausalStoreRequest, nowMs: number, wallMs: number): void {
     const token = request.token as readonly Dot[];
     if (request.kind === 'get') {
-      this.#respond(request.id, this.read(request.key, token) as RequestResult);
+      this.#respond(request.id, this.read(request.key, token) as CausalStoreResult);
       return;
     }
     const { ledger, exchange } = this.#options;
@@ -208,8 +208,8 @@ export class ClientRequests {
 
   #tokenAfter(token: readonly Dot[], write: Write): readonly Dot[] {
     const { state, own } = this.#options.ledger;
-    const after = advanceToken(state.claims, this.#withStandIns(token), write, write.dependencies);
-    return compactToken(state.claims, own.origin, after);
+    const after = advanceCausalToken(state.claims, this.#withStandIns(token), write, write.dependencies);
+    return compactCausalToken(state.claims, own.origin, after);
   }
 
   /** Replaces the id of each resubmitted write with the id of the record that resubmitted it. */
@@ -224,7 +224,7 @@ export class ClientRequests {
     return recordIdsOf(freed);
   }
 
-  #respond(id: unknown, answer: RequestResult): void {
+  #respond(id: unknown, answer: CausalStoreResult): void {
     this.#options.emit({ type: 'answer', id, answer });
   }
 }

@@ -3,7 +3,7 @@ import type { Dot } from './record.ts';
 import type { SnapshotScan } from './scan.ts';
 
 /** A client's request. The caller chooses `id`, which the response echoes. */
-export type StoreRequest = {
+export type CausalStoreRequest = {
   readonly id: unknown;
   readonly key: string;
   /**
@@ -15,7 +15,7 @@ export type StoreRequest = {
     readonly copies?: number | undefined;
   };
 
-export type RequestResult =
+export type CausalStoreResult =
   | { readonly kind: 'found'; readonly value: string; readonly token: readonly Dot[] }
   | { readonly kind: 'absent'; readonly token: readonly Dot[] }
   | {
@@ -62,7 +62,7 @@ export interface IncomingSnapshot extends SnapshotHead {
 export type ReplicaEvent = Time &
   (
     | { readonly type: 'start' }
-    | { readonly type: 'request'; readonly request: StoreRequest }
+    | { readonly type: 'request'; readonly request: CausalStoreRequest }
     | { readonly type: 'view-change'; readonly change: ViewChange }
     /** This many of the oldest pending appends are durable. */
     | { readonly type: 'durable'; readonly appends: number }
@@ -101,7 +101,7 @@ export type ReplicaEvent = Time &
 export type ReplicaEffect =
   /** Appends to the journal, in order. Each append must be reported durable, or the process must end. */
   | { readonly type: 'append'; readonly bytes: Uint8Array }
-  | { readonly type: 'answer'; readonly id: unknown; readonly answer: RequestResult }
+  | { readonly type: 'answer'; readonly id: unknown; readonly answer: CausalStoreResult }
   | { readonly type: 'view-answer'; readonly id: unknown; readonly answer: ViewChangeResult }
   | { readonly type: 'send'; readonly to: string; readonly kind: number; readonly payload: Uint8Array }
   | {

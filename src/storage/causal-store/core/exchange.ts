@@ -1,4 +1,3 @@
-import type { Prng } from '../../../foundation/std/index.ts';
 import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
@@ -10,28 +9,16 @@ import {
   decodeVerdict,
   encodeAck,
   encodePull,
-  type JoinRequest,
   messageKinds,
-  type VerdictMessage,
 } from '../messages.ts';
 import { decodeRecord } from '../wire.ts';
-import type { ReplicaEffect, ReplicaEvent } from './events.ts';
-import type { PeerHandshake } from './handshake.ts';
-import { highestPlausibleStamp, type JournaledState } from './ledger.ts';
+import type { ReplicaEvent } from './events.ts';
+import type { PeerReplicationOptions } from './exchange-options.ts';
+import { highestPlausibleStamp } from './ledger.ts';
 import { nextBatch } from './outgoing.ts';
 import { PeerState } from './peer.ts';
 import { SnapshotScan } from './scan.ts';
 import { raiseSequence, sequenceOf } from './vector.ts';
-
-export interface PeerReplicationOptions {
-  readonly ledger: JournaledState;
-  readonly reception: PeerHandshake;
-  readonly antiEntropyMs: number;
-  readonly prng: Prng;
-  readonly emit: (effect: ReplicaEffect) => void;
-  readonly onJoin: (peer: PeerState, join: JoinRequest) => void;
-  readonly onVerdict: (peer: PeerState, verdict: VerdictMessage, nowMs: number) => void;
-}
 
 /**
  * Replication with each peer. A replica pulls what it lacks, with an epoch and its vector, at start and then

@@ -1,8 +1,8 @@
-import { encodeGreeting, encodeVerdict, type Greeting, messageKinds } from '../messages.ts';
+import { encodeGreeting, encodeVerdict, messageKinds, type PeerGreeting } from '../messages.ts';
 import type { ReplicaEffect } from './events.ts';
 import type { JournaledState } from './ledger.ts';
 import type { PeerState } from './peer.ts';
-import { findForgottenClaim, judgeGreeting, verdictOnPeer } from './peer-admission.ts';
+import { decidePeerAdmission, findForgottenClaim, verdictOnPeer } from './peer-admission.ts';
 
 export interface HandshakeOptions {
   readonly ledger: JournaledState;
@@ -31,7 +31,7 @@ export class PeerHandshake {
   }
 
   /** Handles a greeting. Returns true if it is the first from this incarnation. */
-  onGreeting(peer: PeerState, greeting: Greeting | undefined): boolean {
+  onGreeting(peer: PeerState, greeting: PeerGreeting | undefined): boolean {
     if (greeting === undefined || greeting.address !== peer.address) {
       peer.greeting = undefined;
       peer.judgement = 'foreign';
@@ -53,7 +53,7 @@ export class PeerHandshake {
   judge(peer: PeerState): void {
     if (!peer.isUp || peer.greeting === undefined) return;
     const before = peer.judgement;
-    peer.judgement = judgeGreeting(this.#ledger, peer, this.#isThere);
+    peer.judgement = decidePeerAdmission(this.#ledger, peer, this.#isThere);
     this.#announce(peer);
     if (peer.judgement === before) return;
     const { address, judgement } = peer;

@@ -1,7 +1,7 @@
 import { type ByteReader, type ByteWriter, MalformedBytes } from '../../../foundation/std/index.ts';
 import { readRegisterWrite, writeRegisterWrite } from '../messages.ts';
 import { readDot, readMember, readSequence, readVector, writeDot, writeVector } from '../wire.ts';
-import type { Member, RegisterWrite } from './members.ts';
+import type { RegisterWrite, ReplicaMember } from './members.ts';
 import type { Dot } from './record.ts';
 import type { State } from './state.ts';
 import { raiseSequence, type VersionVector } from './vector.ts';
@@ -12,7 +12,7 @@ export interface SnapshotTrailer {
   readonly stable: VersionVector;
   readonly horizon: number;
   readonly stampMax: number;
-  readonly members: readonly Member[];
+  readonly members: readonly ReplicaMember[];
   /** The highest hybrid logical timestamp in the snapshot. */
   readonly highestStamp: number;
   /** Merges the members, nodes and claims into a state. */

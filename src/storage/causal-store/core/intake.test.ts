@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { forSeeds, shuffled } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import {
   incarnationStartRecord,
@@ -65,7 +65,7 @@ describe('a record from a peer', () => {
 
   it('a record is accepted in causal order regardless of arrival order', () => {
     const words = ['a1', 'a2|b1', 'b1', 'b2|a2', 'c1|b2', 'a3|c1', 'c2', 'c3|a3'];
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const taking = new Taking();
       for (const word of shuffled(prng, [...words, ...words])) {
         const [dot = '', after] = word.split('|');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
 import {
   incarnationStartRecord,
   parseDots,
@@ -108,7 +108,7 @@ function expectPrefixesToAgree(lived: Lived): void {
 
 describe('journal replay', () => {
   it('restores the state at every prefix with local and remote records', () => {
-    forSeeds(20, (prng) => {
+    forEachSeed(20, (prng) => {
       const lived = new Lived();
       const sequences = new Map<string, number>();
       for (let count = 0; count < 25; count++) lived.step(prng, sequences);
@@ -120,7 +120,7 @@ describe('journal replay', () => {
   });
 
   it('restores the state at every prefix with one abandoned and one published snapshot', () => {
-    forSeeds(10, (prng) => {
+    forEachSeed(10, (prng) => {
       const lived = new Lived();
       const sequences = new Map<string, number>();
       lived.step(prng, sequences);

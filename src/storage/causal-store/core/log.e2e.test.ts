@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
 import { parseVector, toEncodedRecord, writeRecord } from '../testing/records.ts';
 import { IndexedQueue, ReplicationLog } from './log.ts';
 import { sequenceOf } from './vector.ts';
 
 describe('a queue', () => {
   it('keeps item positions stable across pushes and shifts', () => {
-    forSeeds(20, (prng) => {
+    forEachSeed(20, (prng) => {
       const queue = new IndexedQueue<string>();
       let pushed = 0;
       let shifted = 0;
@@ -35,7 +35,7 @@ const wide = { recordsMax: 1_000, bytesMax: 1_000_000 };
 
 describe('a log', () => {
   it('finds a position that covers all records a peer lacks, or none if some were dropped', () => {
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const log = new ReplicationLog({ recordsMax: 5 + prng.below(40), bytesMax: 1_000_000 });
       const mine = new Map<string, number>();
       for (let count = 0; count < 60; count++) {

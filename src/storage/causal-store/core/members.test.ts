@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forSeeds, pick, shuffled } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pick, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import { incarnationStartRecord, memberChangeRecord, testId } from '../testing/records.ts';
 import { isAwaitingFirstStart, isExplicitlyBound, ReplicatedMembership } from './members.ts';
@@ -47,7 +47,7 @@ function randomChange(prng: Prng, sequence: number): MemberChange | IncarnationS
 
 describe('Members', () => {
   it('converges regardless of the order and duplication of changes', () => {
-    forSeeds(200, (prng) => {
+    forEachSeed(200, (prng) => {
       const list = prng.chance(0.5) ? ['x:1', 'x:2'] : [];
       const changes = Array.from({ length: 8 }, (_, index) => randomChange(prng, index + 1));
       const one = changed(changes, list);

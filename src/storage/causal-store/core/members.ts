@@ -45,7 +45,7 @@ export interface NodeBinding {
   readonly by: RegisterWrite;
 }
 
-export interface Member {
+export interface ReplicaMember {
   readonly address: string;
   readonly presence: MembershipRegister;
   readonly binding: NodeBinding;
@@ -56,19 +56,19 @@ export interface Member {
  * is a member, and which node is bound to it. Each keeps its highest write.
  */
 export class ReplicatedMembership {
-  readonly #members = new Map<string, Member>();
+  readonly #members = new Map<string, ReplicaMember>();
 
-  get(address: string): Member | undefined {
+  get(address: string): ReplicaMember | undefined {
     return this.#members.get(address);
   }
 
   /** All current and former members. */
-  all(): IterableIterator<Member> {
+  all(): IterableIterator<ReplicaMember> {
     return this.#members.values();
   }
 
   /** The current members, in the order in which they joined. */
-  present(): Member[] {
+  present(): ReplicaMember[] {
     return [...this.#members.values()].filter(isPresent).sort(inJoiningOrder);
   }
 
@@ -111,11 +111,11 @@ export class ReplicatedMembership {
   }
 
   /** Merges another replica's entry for a member. */
-  merge(member: Member): void {
+  merge(member: ReplicaMember): void {
     this.#set(member);
   }
 
-  #set({ address, presence, binding }: Member): void {
+  #set({ address, presence, binding }: ReplicaMember): void {
     const known = this.#members.get(address);
     if (known === undefined) {
       this.#members.set(address, { address, presence, binding });
@@ -143,7 +143,7 @@ function registers(
   node: string | undefined,
   source: 'list' | 'opening' | 'word',
   { stamp, origin, sequence }: VersionId,
-): Member {
+): ReplicaMember {
   const version = { stamp, origin, sequence };
   return {
     address,
@@ -153,19 +153,19 @@ function registers(
 }
 
 /** Whether the member is in the initial list and no node has been bound to it yet. */
-export function isAwaitingFirstStart({ binding }: Member): boolean {
+export function isAwaitingFirstStart({ binding }: ReplicaMember): boolean {
   return binding.node === undefined && binding.by.rank === ranks.binding.list;
 }
 
 /** Whether the member was bound by a join or by an operator, not by the initial list or a start. */
-export function isExplicitlyBound({ binding }: Member): boolean {
+export function isExplicitlyBound({ binding }: ReplicaMember): boolean {
   return binding.by.rank === ranks.binding.word;
 }
 
-function isPresent({ presence }: Member): boolean {
+function isPresent({ presence }: ReplicaMember): boolean {
   return presence.present;
 }
 
-function inJoiningOrder(one: Member, two: Member): number {
+function inJoiningOrder(one: ReplicaMember, two: ReplicaMember): number {
   return compareVersions(one.presence.by, two.presence.by);
 }

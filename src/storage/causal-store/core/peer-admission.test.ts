@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Greeting, GreetingVerdict, VerdictMessage } from '../messages.ts';
+import type { GreetingVerdict, PeerGreeting, VerdictMessage } from '../messages.ts';
 import {
   claimRecord,
   incarnationStartRecord,
@@ -9,7 +9,7 @@ import {
   testId,
 } from '../testing/records.ts';
 import { PeerState } from './peer.ts';
-import { findForgottenClaim, judgeGreeting, mustRejoin, verdictOnPeer } from './peer-admission.ts';
+import { decidePeerAdmission, findForgottenClaim, mustRejoin, verdictOnPeer } from './peer-admission.ts';
 import type { StoreRecord } from './record.ts';
 import { State } from './state.ts';
 
@@ -23,20 +23,20 @@ function stateOf(records: readonly StoreRecord[], list: readonly string[] = [x, 
   return state;
 }
 
-function greetingOf(greeting: Partial<Greeting> = {}): Greeting {
+function greetingOf(greeting: Partial<PeerGreeting> = {}): PeerGreeting {
   const { applied = parseVector('') } = greeting;
   return { group: 0, address: x, node: testId('a'), start: 1, origin: testId('a'), ...greeting, applied };
 }
 
 function judged(
   state: State,
-  greeting: Greeting | undefined,
+  greeting: PeerGreeting | undefined,
   there: readonly string[] = [],
 ): GreetingVerdict {
   const peer = new PeerState(x);
   peer.greeting = greeting;
   peer.forgotten = greeting === undefined ? undefined : findForgottenClaim(state, greeting);
-  return judgeGreeting({ state, group: 0 }, peer, (address) => there.includes(address));
+  return decidePeerAdmission({ state, group: 0 }, peer, (address) => there.includes(address));
 }
 
 const opened = incarnationStartRecord('a1', { address: x });

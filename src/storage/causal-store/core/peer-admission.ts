@@ -1,5 +1,10 @@
-import type { Greeting, GreetingVerdict, VerdictMessage } from '../messages.ts';
-import { compareRegisterWrites, isAwaitingFirstStart, isExplicitlyBound, type Member } from './members.ts';
+import type { GreetingVerdict, PeerGreeting, VerdictMessage } from '../messages.ts';
+import {
+  compareRegisterWrites,
+  isAwaitingFirstStart,
+  isExplicitlyBound,
+  type ReplicaMember,
+} from './members.ts';
 import type { ReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
 import type { Dot } from './record.ts';
@@ -11,7 +16,7 @@ import { includesRecord, sequenceOf } from './vector.ts';
  * have every record that it ever reported as applied, because tombstones may have been collected on the basis
  * of those reports.
  */
-export function judgeGreeting(
+export function decidePeerAdmission(
   { state, group }: { readonly state: State; readonly group: number },
   { address, greeting, forgotten }: PeerState,
   /** Whether a replica is connected from that address now. */
@@ -35,7 +40,7 @@ export function judgeGreeting(
  */
 function wasRemoved(
   state: State,
-  { binding }: Member,
+  { binding }: ReplicaMember,
   { node, origin }: PeerState['greeting'] & {},
 ): boolean {
   if (binding.node === origin) return true;
@@ -57,7 +62,7 @@ function hasMoved(
 }
 
 /** Returns a record that the peer once reported as applied, but that its greeting shows it no longer has. */
-export function findForgottenClaim(state: State, greeting: Greeting): Dot | undefined {
+export function findForgottenClaim(state: State, greeting: PeerGreeting): Dot | undefined {
   for (const { origin, node } of state.nodes.lives) {
     if (node !== greeting.node) continue;
     const sequence = state.claims.latest(origin);

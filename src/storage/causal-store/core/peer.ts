@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { Greeting, GreetingVerdict, VerdictMessage } from '../messages.ts';
+import type { GreetingVerdict, PeerGreeting, VerdictMessage } from '../messages.ts';
 import type { OutgoingTransfer } from './outgoing.ts';
 import type { Dot } from './record.ts';
 
@@ -11,7 +11,7 @@ export class PeerState {
   lastHeardMs: number | undefined;
   /** When the peer fell silent. Undefined while its messages arrive. */
   silentSinceMs: number | undefined;
-  greeting: Omit<Greeting, 'applied'> | undefined;
+  greeting: Omit<PeerGreeting, 'applied'> | undefined;
   /** The peer's incarnation in its latest greeting, on this connection or an earlier one. */
   lastOrigin: string | undefined;
   /**

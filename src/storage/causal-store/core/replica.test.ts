@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { encodePull, encodeRecords, messageKinds } from '../messages.ts';
-import { CoreNetwork } from '../testing/core-network.ts';
+import { ManualReplicaNetwork } from '../testing/core-network.ts';
 import { parseDots, parseVector, testId, toEncodedRecord, writeRecord } from '../testing/records.ts';
 import type { StoreRecord } from './record.ts';
 import { SnapshotScan } from './scan.ts';
@@ -9,8 +9,8 @@ import { SnapshotScan } from './scan.ts';
 const a = 'a:1';
 const b = 'b:1';
 
-function linked(): CoreNetwork {
-  const network = new CoreNetwork([a, b]);
+function linked(): ManualReplicaNetwork {
+  const network = new ManualReplicaNetwork([a, b]);
   network.link(a, b);
   network.settle();
   // Both replicas have judged each other, so they now pull.
@@ -19,19 +19,24 @@ function linked(): CoreNetwork {
   return network;
 }
 
-function put(network: CoreNetwork, at: string, value: string, copies = 1): void {
+function put(network: ManualReplicaNetwork, at: string, value: string, copies = 1): void {
   network.do(at, {
     type: 'request',
     request: { kind: 'put', id: value, key: 'k', value, token: [], copies },
   });
 }
 
-function valueAt(network: CoreNetwork, at: string): string | undefined {
+function valueAt(network: ManualReplicaNetwork, at: string): string | undefined {
   return network.replica(at).ledger.state.table.get('k')?.value;
 }
 
 /** Delivers records from a peer in the epoch of the latest pull. */
-function say(network: CoreNetwork, from: string, to: string, records: readonly StoreRecord[]): void {
+function say(
+  network: ManualReplicaNetwork,
+  from: string,
+  to: string,
+  records: readonly StoreRecord[],
+): void {
   const { epoch } = network.replica(to).exchange.known(from);
   const bytes = records.map((record) => toEncodedRecord(record).bytes);
   const payload = encodeRecords({ epoch, wantsAck: false, records: bytes });
@@ -81,7 +86,7 @@ describe('a write', () => {
   });
 
   it('a write is reported as unreplicated when no peer confirms it before the timeout', () => {
-    const network = new CoreNetwork([a, b]);
+    const network = new ManualReplicaNetwork([a, b]);
     put(network, a, '1', 2);
     network.sync(a);
     network.wait(limits.copiesWaitMs - 1);
@@ -132,7 +137,7 @@ it('discards the acknowledgements of a disconnected peer when it greets all peer
 
 it('a replica judged on a stale greeting greets again and keeps its identity', () => {
   const c = 'c:1';
-  const network = new CoreNetwork([a, b, c]);
+  const network = new ManualReplicaNetwork([a, b, c]);
   network.link(a, c);
   network.link(b, c);
   network.settle();
@@ -154,7 +159,7 @@ it('a replica judged on a stale greeting greets again and keeps its identity', (
 });
 
 /** Advances the clock by `seconds`, delivering all messages. */
-function rest(network: CoreNetwork, seconds: number): void {
+function rest(network: ManualReplicaNetwork, seconds: number): void {
   for (let second = 0; second < seconds; second++) {
     network.wait(1_000);
     network.settle();
@@ -162,7 +167,7 @@ function rest(network: CoreNetwork, seconds: number): void {
 }
 
 describe('a write during snapshot publication', () => {
-  function leaping(): CoreNetwork {
+  function leaping(): ManualReplicaNetwork {
     const network = linked();
     const { epoch } = network.replica(a).exchange.known(b);
     const incoming = { from: b, epoch, isWhole: false };
@@ -219,7 +224,7 @@ describe('a network partition', () => {
     const network = linked();
     network.do(b, { type: 'peer-down', address: a });
     network.wait(10_000);
-    const restarted = new CoreNetwork([a], 100);
+    const restarted = new ManualReplicaNetwork([a], 100);
     const greetings = restarted.messages;
     restarted.do(a, { type: 'peer-up', address: b });
     network.do(b, { type: 'peer-up', address: a });

@@ -3,13 +3,13 @@ import { type BufferLimits, limits } from '../limits.ts';
 import { messageKinds } from '../messages.ts';
 import { ReplicaAdmission } from './admission.ts';
 import { ProgressClaimSchedule } from './claim-schedule.ts';
-import { ClientRequests } from './clients.ts';
+import { ClientRequestTracker } from './clients.ts';
 import type {
+  CausalStoreRequest,
   IncomingSnapshot,
   QuarantinedWrites,
   ReplicaEffect,
   ReplicaEvent,
-  StoreRequest,
   ViewChange,
 } from './events.ts';
 import { PeerReplication } from './exchange.ts';
@@ -38,13 +38,13 @@ export interface ReplicaOptions {
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
  * `JournaledState` (durable state), `PeerReplication` (with peers), `ReplicaAdmission` (joining),
- * `ClientRequests`, `ProgressClaimSchedule` (when to report the applied vector) and `GarbageCollector`.
+ * `ClientRequestTracker`, `ProgressClaimSchedule` (when to report the applied vector) and `GarbageCollector`.
  */
-export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
+export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;
   readonly #ledger: JournaledState;
   readonly #exchange: PeerReplication;
-  readonly #clients: ClientRequests;
+  readonly #clients: ClientRequestTracker;
   readonly #claims: ProgressClaimSchedule;
   readonly #admission: ReplicaAdmission;
   readonly #collection: GarbageCollector;
@@ -76,7 +76,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     });
     this.#ledger = ledger;
     this.#exchange = exchange;
-    this.#clients = new ClientRequests({ ledger, exchange, causalWaitMs, emit });
+    this.#clients = new ClientRequestTracker({ ledger, exchange, causalWaitMs, emit });
     this.#claims = new ProgressClaimSchedule(ledger);
     this.#collection = new GarbageCollector({ ledger, emit });
     this.#admission = new ReplicaAdmission({
@@ -100,7 +100,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     return this.#exchange;
   }
 
-  get clients(): ClientRequests {
+  get clients(): ClientRequestTracker {
     return this.#clients;
   }
 
@@ -261,7 +261,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     this.#effects.push({ type: 'report', report: { type: 'started', node, start, origin } });
   }
 
-  #onRequest(request: StoreRequest, nowMs: number): void {
+  #onRequest(request: CausalStoreRequest, nowMs: number): void {
     if (this.#refusing !== undefined && request.kind !== 'get') {
       const answer = { kind: 'refused', why: this.#refusing } as const;
       this.#effects.push({ type: 'answer', id: request.id, answer });

@@ -1,8 +1,8 @@
 import { limits } from '../limits.ts';
-import type { RequestResult, StoreRequest } from './events.ts';
+import type { CausalStoreRequest, CausalStoreResult } from './events.ts';
 
 interface Waiting {
-  readonly request: StoreRequest;
+  readonly request: CausalStoreRequest;
   readonly dueMs: number;
 }
 
@@ -10,7 +10,7 @@ interface Waiting {
  * Requests that wait for the records named in their causal token. Each is served when those are applied, or
  * fails at its deadline.
  */
-export class WaitingRequests {
+export class RequestsAwaitingRecords {
   #waiting: Waiting[] = [];
   readonly #waitMs: number;
   #characters = 0;
@@ -24,7 +24,7 @@ export class WaitingRequests {
   }
 
   /** Returns false if too many requests are waiting already. */
-  add(request: StoreRequest, nowMs: number): boolean {
+  add(request: CausalStoreRequest, nowMs: number): boolean {
     const size = sizeOf(request);
     const { waitingMax, waitingCharactersMax } = limits;
     if (this.#waiting.length >= waitingMax || this.#characters + size > waitingCharactersMax) return false;
@@ -34,8 +34,8 @@ export class WaitingRequests {
   }
 
   /** Removes and returns the requests that are ready. */
-  ready(isReady: (request: StoreRequest) => boolean): StoreRequest[] {
-    const ready: StoreRequest[] = [];
+  ready(isReady: (request: CausalStoreRequest) => boolean): CausalStoreRequest[] {
+    const ready: CausalStoreRequest[] = [];
     if (this.#waiting.length === 0) return ready;
     this.#waiting = this.#waiting.filter(({ request }) => {
       if (!isReady(request)) return true;
@@ -47,7 +47,7 @@ export class WaitingRequests {
   }
 
   /** Removes the expired requests. All have the same timeout, so they are in deadline order. */
-  expired(nowMs: number): StoreRequest[] {
+  expired(nowMs: number): CausalStoreRequest[] {
     let count = 0;
     while (count < this.#waiting.length && (this.#waiting[count] as Waiting).dueMs <= nowMs) count++;
     const expired = this.#waiting.splice(0, count).map(({ request }) => request);
@@ -55,7 +55,7 @@ export class WaitingRequests {
     return expired;
   }
 
-  #taken(requests: readonly StoreRequest[]): void {
+  #taken(requests: readonly CausalStoreRequest[]): void {
     for (const request of requests) this.#characters -= sizeOf(request);
   }
 
@@ -64,11 +64,11 @@ export class WaitingRequests {
   }
 }
 
-function sizeOf(request: StoreRequest): number {
+function sizeOf(request: CausalStoreRequest): number {
   return request.key.length + (request.kind === 'put' ? request.value.length : 0);
 }
 
-type Written = Extract<RequestResult, { readonly isReplicated: boolean }>;
+type Written = Extract<CausalStoreResult, { readonly isReplicated: boolean }>;
 
 interface Confirming {
   readonly id: unknown;

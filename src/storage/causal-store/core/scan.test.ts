@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { MalformedBytes } from '../../../foundation/std/index.ts';
-import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import {
   claimRecord,
@@ -72,7 +72,7 @@ function changeSomewhere(state: State, prng: Prng): void {
 
 describe('a scan', () => {
   it('yields the state as of its end despite concurrent writes', () => {
-    forSeeds(10, (prng) => {
+    forEachSeed(10, (prng) => {
       const state = largeState();
       const copy = stateFrom(
         staged(new SnapshotScan(state), () => {
@@ -84,7 +84,7 @@ describe('a scan', () => {
   });
 
   it('makes further passes while too many keys change for the final chunk', () => {
-    forSeeds(3, (prng) => {
+    forEachSeed(3, (prng) => {
       const state = largeState();
       let rounds = 0;
       const copy = stateFrom(

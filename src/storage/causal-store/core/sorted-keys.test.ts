@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
 import { SortedKeys } from './sorted-keys.ts';
 
 function naivePage(keys: ReadonlySet<string>, prefix: string, after: string | undefined, most: number) {
@@ -16,7 +16,7 @@ function randomKey(prng: Prng, different: number): string {
 }
 
 it('lists keys as a sorted array would', () => {
-  forSeeds(30, (prng) => {
+  forEachSeed(30, (prng) => {
     const sorted = new SortedKeys();
     const naive = new Set<string>();
     const different = pick(prng, [5, 100, 3_000]);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
 import {
   claimRecord,
   incarnationStartRecord,
@@ -56,7 +56,7 @@ describe('a state', () => {
   it('converges for every causal order of its records', () => {
     const reference = new State();
     applyAll(reference, ([first]) => first as StoreRecord);
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const state = new State();
       applyAll(state, (open) => pick(prng, open));
       expect(described(state)).toEqual(described(reference));

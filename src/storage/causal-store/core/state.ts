@@ -1,8 +1,8 @@
-import { ProgressClaims } from './claims.ts';
+import { ReplicaProgressTracker } from './claims.ts';
 import { ReplicatedMembership } from './members.ts';
 import { NodesByIncarnation } from './nodes.ts';
 import type { Dot, StoreRecord } from './record.ts';
-import { KeyTable } from './table.ts';
+import { WinningWriteTable } from './table.ts';
 import { raiseSequence } from './vector.ts';
 
 /** The effect of applying a record on its key. */
@@ -21,10 +21,10 @@ const untouched: ApplyResult = { existed: false };
  */
 export class State {
   readonly applied = new Map<string, number>();
-  readonly table = new KeyTable();
+  readonly table = new WinningWriteTable();
   readonly members = new ReplicatedMembership();
   readonly nodes = new NodesByIncarnation();
-  readonly claims = new ProgressClaims();
+  readonly claims = new ReplicaProgressTracker();
   /** The highest hybrid logical timestamp of any record. */
   stampMax = 0;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forSeeds, pick, shuffled } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pick, shuffled } from '../../../foundation/std/testing/index.ts';
 import { parseVector, writeRecord } from '../testing/records.ts';
 import { compareVersions, versionOf, type Write } from './record.ts';
-import { judgeStaleWrite, KeyTable } from './table.ts';
+import { judgeStaleWrite, WinningWriteTable } from './table.ts';
 
 /** Writes of a few keys by three origins, with stamps that are often equal. */
 function randomWrites(prng: Prng): Write[] {
@@ -28,15 +28,15 @@ function winners(writes: readonly Write[]): Map<string, Write> {
   return highest;
 }
 
-function content(table: KeyTable): Map<string, Write> {
+function content(table: WinningWriteTable): Map<string, Write> {
   return new Map([...table.writes()].map((each) => [each.key, each]));
 }
 
 describe('a table', () => {
   it('keeps the highest version of each key regardless of arrival order', () => {
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const writes = randomWrites(prng);
-      const table = new KeyTable();
+      const table = new WinningWriteTable();
       for (const each of shuffled(prng, [...writes, ...writes.slice(0, 10)])) table.apply(each);
       const expected = winners(writes);
       expect(content(table)).toEqual(expected);
@@ -49,9 +49,9 @@ describe('a table', () => {
   });
 
   it('collects exactly the stable tombstones as the stable vector advances', () => {
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const writes = randomWrites(prng);
-      const table = new KeyTable();
+      const table = new WinningWriteTable();
       for (const each of shuffled(prng, writes)) table.apply(each);
       const expected = winners(writes);
       let horizon = 0;
@@ -75,7 +75,7 @@ describe('a table', () => {
   });
 
   it('reports whether the key existed and the write won, breaking stamp ties by dot', () => {
-    const table = new KeyTable();
+    const table = new WinningWriteTable();
     expect(table.apply(writeRecord('b1', { stamp: 5 }))).toEqual({ existed: false, wins: true });
     expect(table.apply(writeRecord('a9', { stamp: 5 }))).toEqual({ existed: true, wins: false });
     expect(table.apply(writeRecord('b2', { stamp: 5, value: undefined }))).toEqual({
@@ -87,14 +87,14 @@ describe('a table', () => {
   });
 
   it('compares a resubmitted write by its original version', () => {
-    const table = new KeyTable();
+    const table = new WinningWriteTable();
     table.apply(writeRecord('b1', { stamp: 5 }));
     const again = writeRecord('c1', { stamp: 9, first: versionOf(writeRecord('a1', { stamp: 4 })) });
     expect(table.apply(again)).toEqual({ existed: true, wins: false });
   });
 
   it('notifies observers of changed keys until they unsubscribe', () => {
-    const table = new KeyTable();
+    const table = new WinningWriteTable();
     const heard: string[] = [];
     const end = table.observe((key) => heard.push(key));
     table.apply(writeRecord('a1', { key: 'x' }));
@@ -107,7 +107,7 @@ describe('a table', () => {
 });
 
 it('collects no tombstones during a scan, which would otherwise miss the delete', () => {
-  const table = new KeyTable();
+  const table = new WinningWriteTable();
   table.apply(writeRecord('a1', { value: undefined }));
   const over = table.observe(() => {});
   expect(table.collect(parseVector('a1'))).toBe(0);

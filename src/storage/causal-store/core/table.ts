@@ -10,7 +10,7 @@ import type { VersionVector } from './vector.ts';
  * Invariants: a key's write has the highest version applied; a tombstone is removed only when no replica can
  * send an older version of its key; `live` lists the keys with a value, in order.
  */
-export class KeyTable {
+export class WinningWriteTable {
   readonly #writes = new Map<string, Write>();
   readonly #live = new SortedKeys();
   readonly #tombstoneIndex = new TombstoneIndex(

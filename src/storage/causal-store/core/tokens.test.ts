@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
 import { parseDot, parseDots, testId } from '../testing/records.ts';
-import { ProgressClaims } from './claims.ts';
+import { ReplicaProgressTracker } from './claims.ts';
 import type { Dot } from './record.ts';
-import { advanceToken, compactToken } from './tokens.ts';
+import { advanceCausalToken, compactCausalToken } from './tokens.ts';
 import {
   includesAllRecords,
   raiseSequence,
@@ -15,42 +15,42 @@ import {
 
 describe('advancing a token by a record', () => {
   it('advancing a token keeps the entries that the record does not dominate', () => {
-    expect(advanceToken(new ProgressClaims(), parseDots('a3 b2'), parseDot('c1'), [])).toEqual(
-      parseDots('c1 a3 b2'),
-    );
+    expect(
+      advanceCausalToken(new ReplicaProgressTracker(), parseDots('a3 b2'), parseDot('c1'), []),
+    ).toEqual(parseDots('c1 a3 b2'));
   });
 
   it('advancing a token drops the entries that the record depends on', () => {
-    expect(advanceToken(new ProgressClaims(), parseDots('a3 b2'), parseDot('c1'), parseDots('a3'))).toEqual(
-      parseDots('c1 b2'),
-    );
-    expect(advanceToken(new ProgressClaims(), parseDots('a3'), parseDot('c1'), parseDots('a2'))).toEqual(
-      parseDots('c1 a3'),
-    );
+    expect(
+      advanceCausalToken(new ReplicaProgressTracker(), parseDots('a3 b2'), parseDot('c1'), parseDots('a3')),
+    ).toEqual(parseDots('c1 b2'));
+    expect(
+      advanceCausalToken(new ReplicaProgressTracker(), parseDots('a3'), parseDot('c1'), parseDots('a2')),
+    ).toEqual(parseDots('c1 a3'));
   });
 
   it("a token drops entries that a record's origin claimed before the record, not after it", () => {
-    const claims = new ProgressClaims();
+    const claims = new ReplicaProgressTracker();
     claims.add(parseDot('c2'), parseDots('a3'));
     claims.add(parseDot('c9'), parseDots('b2'));
-    expect(advanceToken(claims, parseDots('a3 b2'), parseDot('c5'), [])).toEqual(parseDots('c5 b2'));
-    expect(advanceToken(claims, parseDots('a4'), parseDot('c5'), [])).toEqual(parseDots('c5 a4'));
+    expect(advanceCausalToken(claims, parseDots('a3 b2'), parseDot('c5'), [])).toEqual(parseDots('c5 b2'));
+    expect(advanceCausalToken(claims, parseDots('a4'), parseDot('c5'), [])).toEqual(parseDots('c5 a4'));
   });
 
   it('a token replaces an older entry of the same origin and ignores a covered record', () => {
-    const claims = new ProgressClaims();
+    const claims = new ReplicaProgressTracker();
     claims.add(parseDot('a7'), parseDots('c5'));
-    expect(advanceToken(claims, parseDots('c3'), parseDot('c5'), [])).toEqual(parseDots('c5'));
-    expect(advanceToken(claims, parseDots('a8'), parseDot('c5'), [])).toEqual(parseDots('a8'));
-    expect(advanceToken(claims, parseDots('a6'), parseDot('c5'), [])).toEqual(parseDots('c5 a6'));
-    expect(advanceToken(claims, parseDots('c5'), parseDot('c5'), [])).toEqual(parseDots('c5'));
-    expect(advanceToken(claims, [], parseDot('c5'), [])).toEqual(parseDots('c5'));
+    expect(advanceCausalToken(claims, parseDots('c3'), parseDot('c5'), [])).toEqual(parseDots('c5'));
+    expect(advanceCausalToken(claims, parseDots('a8'), parseDot('c5'), [])).toEqual(parseDots('a8'));
+    expect(advanceCausalToken(claims, parseDots('a6'), parseDot('c5'), [])).toEqual(parseDots('c5 a6'));
+    expect(advanceCausalToken(claims, parseDots('c5'), parseDot('c5'), [])).toEqual(parseDots('c5'));
+    expect(advanceCausalToken(claims, [], parseDot('c5'), [])).toEqual(parseDots('c5'));
   });
 });
 
 /** A model of what each replica has applied, of all records, and of each record's causal closure. */
 class History {
-  readonly claims = new ProgressClaims();
+  readonly claims = new ReplicaProgressTracker();
   /** The causal closure of each record, by origin. */
   readonly #closures = new Map<string, Map<string, number>[]>();
   readonly #applied = new Map<string, Map<string, number>>();
@@ -107,7 +107,7 @@ class History {
 }
 
 it('an advanced token covers the old token and the record in every causally closed history', () => {
-  forSeeds(150, (prng) => {
+  forEachSeed(150, (prng) => {
     const history = new History();
     let token: readonly Dot[] = [];
     for (let step = 0; step < 150; step++) {
@@ -125,7 +125,7 @@ it('an advanced token covers the old token and the record in every causally clos
         const seen = isOwnWrite
           ? history.write(at, dependencies)
           : { origin, sequence: 1 + prng.below(most) };
-        const next = advanceToken(history.claims, token, seen, isOwnWrite ? dependencies : []);
+        const next = advanceCausalToken(history.claims, token, seen, isOwnWrite ? dependencies : []);
         const covered = history.closureOf(next);
         expect(includesAllRecords(covered, token)).toBe(true);
         expect(includesAllRecords(covered, [seen])).toBe(true);
@@ -139,7 +139,7 @@ it('an advanced token covers the old token and the record in every causally clos
 describe('compacting a token with gather', () => {
   it('gather shortens a token with equal coverage, adding only entries all replicas have', () => {
     let gathers = 0;
-    forSeeds(50, (prng) => {
+    forEachSeed(50, (prng) => {
       const history = new History();
       for (let step = 0; step < 600; step++) {
         const at = pick(prng, history.origins);
@@ -150,7 +150,7 @@ describe('compacting a token with gather', () => {
         history.claims.settle(history.origins);
         const seen = [...history.appliedAt(at)].filter(([, sequence]) => sequence > 0);
         const token = seen.map(([origin, most]) => ({ origin, sequence: 1 + prng.below(most) }));
-        const gathered = compactToken(history.claims, at, token);
+        const gathered = compactCausalToken(history.claims, at, token);
         expect(includesAllRecords(history.closureOf(gathered), token)).toBe(true);
         if (gathered === token) continue;
         gathers++;
@@ -165,8 +165,8 @@ describe('compacting a token with gather', () => {
   });
 
   /** Returns the claims of members a and b after each has claimed everything that the other had. */
-  function settled(): ProgressClaims {
-    const claims = new ProgressClaims();
+  function settled(): ReplicaProgressTracker {
+    const claims = new ReplicaProgressTracker();
     claims.add(parseDot('a5'), parseDots('c3 d4'));
     claims.add(parseDot('a8'), parseDots('c6 b1'));
     claims.add(parseDot('b2'), parseDots('a5 c3 d4'));
@@ -178,18 +178,18 @@ describe('compacting a token with gather', () => {
   }
 
   it('gather replaces entries with the earliest claim that dominates them', () => {
-    expect(compactToken(settled(), testId('a'), parseDots('c2 d4'))).toEqual(parseDots('a5'));
-    expect(compactToken(settled(), testId('a'), parseDots('c2 d4 b9'))).toEqual(parseDots('a5 b9'));
-    expect(compactToken(settled(), testId('a'), parseDots('a7 c2 d4'))).toEqual(parseDots('a7'));
-    expect(compactToken(settled(), testId('a'), parseDots('a2 c2'))).toEqual(parseDots('a5'));
+    expect(compactCausalToken(settled(), testId('a'), parseDots('c2 d4'))).toEqual(parseDots('a5'));
+    expect(compactCausalToken(settled(), testId('a'), parseDots('c2 d4 b9'))).toEqual(parseDots('a5 b9'));
+    expect(compactCausalToken(settled(), testId('a'), parseDots('a7 c2 d4'))).toEqual(parseDots('a7'));
+    expect(compactCausalToken(settled(), testId('a'), parseDots('a2 c2'))).toEqual(parseDots('a5'));
   });
 
   it('gather returns the token unchanged when the result would be no shorter or not yet stable', () => {
     for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(parseDots)) {
-      expect(compactToken(settled(), testId('a'), token)).toBe(token);
+      expect(compactCausalToken(settled(), testId('a'), token)).toBe(token);
     }
-    const unsettled = new ProgressClaims();
+    const unsettled = new ReplicaProgressTracker();
     unsettled.add(parseDot('a5'), parseDots('c3 d4'));
-    expect(compactToken(unsettled, testId('a'), parseDots('c2 d4'))).toEqual(parseDots('c2 d4'));
+    expect(compactCausalToken(unsettled, testId('a'), parseDots('c2 d4'))).toEqual(parseDots('c2 d4'));
   });
 });

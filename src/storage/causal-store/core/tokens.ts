@@ -1,4 +1,4 @@
-import type { ProgressClaims } from './claims.ts';
+import type { ReplicaProgressTracker } from './claims.ts';
 import type { Dot } from './record.ts';
 import { sequenceOf } from './vector.ts';
 
@@ -8,8 +8,8 @@ import { sequenceOf } from './vector.ts';
  * earlier claim of its origin. An idle origin periodically claims all that it has applied, so a token keeps
  * about one entry per replica, whatever the number of clients, keys and restarts.
  */
-export function advanceToken(
-  claims: ProgressClaims,
+export function advanceCausalToken(
+  claims: ReplicaProgressTracker,
   token: readonly Dot[],
   seen: Dot,
   dependencies: readonly Dot[],
@@ -32,8 +32,8 @@ export function advanceToken(
  * replaced by that record, if every member has it, so that no replica has to wait for it. This keeps a token
  * short when its client reads the writes of many ended incarnations, or returns after a long time.
  */
-export function compactToken(
-  claims: ProgressClaims,
+export function compactCausalToken(
+  claims: ReplicaProgressTracker,
   claimer: string,
   token: readonly Dot[],
 ): readonly Dot[] {

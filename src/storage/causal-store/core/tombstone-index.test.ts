@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { forSeeds, shuffled } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import { parseVector, testId, writeRecord } from '../testing/records.ts';
 import type { Write } from './record.ts';
@@ -11,7 +11,7 @@ const names = (writes: readonly Write[]): string[] =>
   writes.map(({ origin, sequence }) => `${origin.slice(0, 1)}${sequence}`).sort();
 
 it('returns each stable tombstone once, regardless of insertion order', () => {
-  forSeeds(50, (prng) => {
+  forEachSeed(50, (prng) => {
     const tombstoneIndex = new TombstoneIndex(() => true);
     for (const word of shuffled(prng, ['a1', 'a2', 'a5', 'b3', 'b4'])) tombstoneIndex.add(tombstone(word));
     expect(names(tombstoneIndex.take(parseVector('a2 b2')))).toEqual(['a1', 'a2']);

@@ -20,7 +20,7 @@ export interface CompactorOptions {
  * records after the last snapshot exceed twice its size. A failure is retried only after a delay, because
  * each attempt reads the whole store.
  */
-export class Compactor {
+export class JournalCompactor {
   readonly #options: CompactorOptions;
   #snapshotBytes: number;
   #notBeforeMs = 0;

@@ -10,7 +10,7 @@ import {
   type Replay,
 } from '../../journal/index.ts';
 import type { JournaledStateHooks } from '../core/ledger.ts';
-import { Replica } from '../core/replica.ts';
+import { CausalReplicaCore } from '../core/replica.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { CausalStore, type StoreEvent } from './store.ts';
 
@@ -113,16 +113,26 @@ export function openCausalStore(options: CausalStoreOptions, done: (opened: Open
   });
 }
 
-function replicaOf(options: CausalStoreOptions, newId: () => string): Replica {
+function replicaOf(options: CausalStoreOptions, newId: () => string): CausalReplicaCore {
   const { host, address, members: list = [], watch } = options;
   const { group = 0, causalWaitMs = limits.causalWaitMs, antiEntropyMs = limits.antiEntropyMs } = options;
   const seed = host.random.u32();
   const buffers = { ...limits, ...options.buffers };
-  return new Replica({ address, list, group, causalWaitMs, antiEntropyMs, seed, newId, watch, buffers });
+  return new CausalReplicaCore({
+    address,
+    list,
+    group,
+    causalWaitMs,
+    antiEntropyMs,
+    seed,
+    newId,
+    watch,
+    buffers,
+  });
 }
 
 /** Returns the problem, if any, that prevents the replayed replica from starting. */
-function whyNot(replica: Replica, { unreadable }: Replaying, folder: string): string | undefined {
+function whyNot(replica: CausalReplicaCore, { unreadable }: Replaying, folder: string): string | undefined {
   if (unreadable !== undefined) {
     return `The journal in ${folder} cannot be read by this version: ${unreadable}`;
   }
@@ -137,19 +147,19 @@ function whyNot(replica: Replica, { unreadable }: Replaying, folder: string): st
 /**
  * Counts the starts of all replicas, as far as this one knows. Each start has added an entry to the vector.
  */
-function startsOf({ ledger }: Replica): number {
+function startsOf({ ledger }: CausalReplicaCore): number {
   return ledger.state.applied.size;
 }
 
 /** Replays the journal into the replica. The checksums have passed; this step validates the contents. */
 class Replaying implements Replay {
-  readonly #replica: Replica;
+  readonly #replica: CausalReplicaCore;
   /** The problem with the first invalid entry. Everything after it is ignored. */
   unreadable: string | undefined;
   /** Size of the snapshot that the journal starts from. */
   snapshotBytes = 0;
 
-  constructor(replica: Replica) {
+  constructor(replica: CausalReplicaCore) {
     this.#replica = replica;
   }
 

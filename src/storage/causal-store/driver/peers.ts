@@ -18,7 +18,7 @@ import {
   encodeSnapshotHead,
   messageKinds,
   type SnapshotHead,
-  snapshotStream,
+  snapshotStreamKind,
 } from '../messages.ts';
 
 /** Events from peers, as passed to the core. */
@@ -91,7 +91,7 @@ export class PeerLinks {
         message: ({ address: from }, kind, payload, traceparent) =>
           traces.received(from, traceparent, () => listener.message(from, kind, payload)),
         stream: (link, kind, payload, stream) =>
-          kind === snapshotStream ? this.#receive(link.address, payload, stream) : undefined,
+          kind === snapshotStreamKind ? this.#receive(link.address, payload, stream) : undefined,
         drained: (link) => this.#flushTo(link),
       },
     });
@@ -134,7 +134,7 @@ export class PeerLinks {
       stallMs: limits.snapshotStallMs,
       done: () => listener.snapshotSent(to, scan),
     });
-    sender.start(this.#up.get(to), snapshotStream, encodeSnapshotHead(head));
+    sender.start(this.#up.get(to), snapshotStreamKind, encodeSnapshotHead(head));
   }
 
   /** Closes the link. It is dialled again the next time that links are maintained. */

@@ -6,7 +6,7 @@ import type { IncomingSnapshot } from '../core/events.ts';
 import { emptyStagedSnapshot, SnapshotScan, stageChunk } from '../core/scan.ts';
 import { State } from '../core/state.ts';
 import { limits } from '../limits.ts';
-import { snapshotStream } from '../messages.ts';
+import { snapshotStreamKind } from '../messages.ts';
 import { writeRecord } from '../testing/records.ts';
 import { PeerLinks, type PeerListener } from './peers.ts';
 
@@ -182,7 +182,7 @@ function streamTo(
     listener: {
       up: (link) => {
         const handlers = { data: () => {}, closed: why };
-        stream = link.openStream(snapshotStream, Buffer.from(header, 'hex'), handlers);
+        stream = link.openStream(snapshotStreamKind, Buffer.from(header, 'hex'), handlers);
       },
       down: () => {},
       message: () => {},

@@ -3,21 +3,21 @@ import { drive, HoldfastError, type Observe } from '../../../foundation/std/inde
 import { type LinkEvent, type MessageTraces, parseAddress } from '../../../network/link/index.ts';
 import { AppendQueue, type Journal } from '../../journal/index.ts';
 import type {
+  CausalStoreRequest,
+  CausalStoreResult,
   QuarantinedWrites,
   ReplicaEffect,
   ReplicaEvent,
   Report,
-  RequestResult,
-  StoreRequest,
   ViewChangeResult,
 } from '../core/events.ts';
 import { stampsPerMs } from '../core/ledger.ts';
 import { versionOf } from '../core/record.ts';
-import type { Replica } from '../core/replica.ts';
+import type { CausalReplicaCore } from '../core/replica.ts';
 import type { Page } from '../core/sorted-keys.ts';
 import { limits } from '../limits.ts';
-import { decodeToken, encodeToken } from '../token.ts';
-import { Compactor } from './compactor.ts';
+import { decodeToken, encodeCausalToken } from '../token.ts';
+import { JournalCompactor } from './compactor.ts';
 import { PeerLinks } from './peers.ts';
 import { writeQuarantine } from './quarantine-file.ts';
 
@@ -75,7 +75,7 @@ type Keeping = {
 
 export interface StoreDependencies {
   readonly host: Host;
-  readonly replica: Replica;
+  readonly replica: CausalReplicaCore;
   readonly journal: Journal | undefined;
   /** Size of the snapshot that the journal started from. */
   readonly snapshotBytes: number;
@@ -92,11 +92,11 @@ export interface StoreDependencies {
 /** A running replica of the causal store: its core, journal, links and clock. */
 export class CausalStore {
   readonly #parts: StoreDependencies;
-  readonly #replica: Replica;
+  readonly #replica: CausalReplicaCore;
   readonly #group: number;
   readonly #appends: AppendQueue;
   readonly #peers: PeerLinks | undefined;
-  readonly #compactor: Compactor | undefined;
+  readonly #compactor: JournalCompactor | undefined;
   readonly #step: (event: ReplicaEvent) => void;
   #timer: Timer | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
@@ -122,7 +122,7 @@ export class CausalStore {
       const { snapshotBytes } = parts;
       const { ledger } = replica;
       const scanned = (): void => this.#do({ type: 'journal-scanned' });
-      this.#compactor = new Compactor({
+      this.#compactor = new JournalCompactor({
         clock: host.clock,
         journal,
         ledger,
@@ -168,7 +168,7 @@ export class CausalStore {
   }
 
   /** The core, for checkers and metrics. It must not be changed. */
-  get replica(): Replica {
+  get replica(): CausalReplicaCore {
     return this.#replica;
   }
 
@@ -272,7 +272,7 @@ export class CausalStore {
     else this.#peers.close(closeJournal);
   }
 
-  #request(request: StoreRequest): void {
+  #request(request: CausalStoreRequest): void {
     this.#do({ type: 'request', request });
   }
 
@@ -314,9 +314,9 @@ export class CausalStore {
     }
   }
 
-  #resultOf(internal: RequestResult): StoreResult {
+  #resultOf(internal: CausalStoreResult): StoreResult {
     if (!('token' in internal)) return internal;
-    return { ...internal, token: encodeToken(this.#group, internal.token) };
+    return { ...internal, token: encodeCausalToken(this.#group, internal.token) };
   }
 
   #arm(): void {

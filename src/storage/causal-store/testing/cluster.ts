@@ -38,7 +38,7 @@ export function addressOf(name: string): string {
 }
 
 /** Replicas of a store on simulated hosts, linked over the simulated network. */
-export class Cluster {
+export class CausalStoreTestCluster {
   readonly simulation: Simulation;
   readonly names: readonly string[];
   readonly events: ClusterEvent[] = [];
@@ -57,8 +57,8 @@ export class Cluster {
   }
 
   /** Returns a cluster whose replicas are linked and in sync. */
-  static ready(size: number, options: ClusterOptions = {}): Cluster {
-    const cluster = new Cluster(size, options);
+  static ready(size: number, options: ClusterOptions = {}): CausalStoreTestCluster {
+    const cluster = new CausalStoreTestCluster(size, options);
     cluster.until(() => cluster.names.every((name) => cluster.isUp(name)), 'all are up');
     const knowsAll = (name: string): boolean =>
       cluster.store(name).replica.ledger.state.applied.size === size;
@@ -221,6 +221,6 @@ function listen(host: Host, store: CausalStore, at: number): void {
 }
 
 /** Returns the token of a response that has one. */
-export function tokenOf(answer: StoreResult): string {
+export function causalTokenOf(answer: StoreResult): string {
   return 'token' in answer ? answer.token : '';
 }

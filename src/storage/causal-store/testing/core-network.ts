@@ -1,6 +1,6 @@
 import { drive } from '../../../foundation/std/index.ts';
-import type { ReplicaEffect, ReplicaEvent, Report, RequestResult } from '../core/events.ts';
-import { Replica } from '../core/replica.ts';
+import type { CausalStoreResult, ReplicaEffect, ReplicaEvent, Report } from '../core/events.ts';
+import { CausalReplicaCore } from '../core/replica.ts';
 import { limits } from '../limits.ts';
 import { messageKinds } from '../messages.ts';
 
@@ -21,17 +21,17 @@ interface Message {
  * Replica cores without drivers. The test controls time, the disks and the network: nothing becomes durable
  * or arrives until it says so.
  */
-export class CoreNetwork {
+export class ManualReplicaNetwork {
   nowMs = 0;
   /** Messages in flight, oldest first. */
   readonly messages: Message[] = [];
   readonly reports: (Report & { readonly at: string })[] = [];
-  readonly answers = new Map<unknown, RequestResult>();
+  readonly answers = new Map<unknown, CausalStoreResult>();
   /** The number of appends that are not durable yet, by address. */
   readonly undurable = new Map<string, number>();
   /** The links that replicas asked to close. */
   readonly cutOff: { readonly at: string; readonly peer: string }[] = [];
-  readonly #replicas = new Map<string, Replica>();
+  readonly #replicas = new Map<string, CausalReplicaCore>();
   readonly #steps = new Map<string, (event: ReplicaEvent) => void>();
 
   /** Ids are assigned sequentially from `idsFrom` instead of at random. */
@@ -41,7 +41,7 @@ export class CoreNetwork {
     for (const address of addresses) {
       const { causalWaitMs, antiEntropyMs } = limits;
       const options = { address, list: addresses, group: 0, causalWaitMs, antiEntropyMs, seed: 1, newId };
-      const replica = new Replica(options);
+      const replica = new CausalReplicaCore(options);
       replica.ledger.recovered();
       this.#replicas.set(address, replica);
       this.#steps.set(
@@ -53,8 +53,8 @@ export class CoreNetwork {
     }
   }
 
-  replica(address: string): Replica {
-    return this.#replicas.get(address) as Replica;
+  replica(address: string): CausalReplicaCore {
+    return this.#replicas.get(address) as CausalReplicaCore;
   }
 
   do(address: string, event: EventWithoutTime): void {

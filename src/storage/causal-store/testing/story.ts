@@ -1,11 +1,11 @@
 import type { Partition } from '../../../verification/simulator/index.ts';
 import type { StoreRecord } from '../core/record.ts';
 import { decodeToken, type StoreResult } from '../index.ts';
-import { addressOf, Cluster, tokenOf } from './cluster.ts';
+import { addressOf, CausalStoreTestCluster, causalTokenOf } from './cluster.ts';
 
 /** A cluster whose events are recorded line by line, each with its time in seconds. */
 export class AnnotatedRun {
-  readonly cluster: Cluster;
+  readonly cluster: CausalStoreTestCluster;
   readonly #lines: string[] = [];
   /** Display names by incarnation: `r1.2` is the second incarnation of r1. */
   readonly #names = new Map<string, string>();
@@ -13,7 +13,7 @@ export class AnnotatedRun {
 
   constructor(title: string, size: number) {
     this.#lines.push(title, '='.repeat(title.length), '');
-    this.cluster = Cluster.ready(size);
+    this.cluster = CausalStoreTestCluster.ready(size);
     this.tell(`${this.cluster.names.join(', ')} are up and linked`);
     this.applied();
   }
@@ -147,7 +147,7 @@ export class AnnotatedRunClient {
     const waitedMs = Math.round(this.#story.cluster.nowMs - beganMs);
     const waited = waitedMs > 10 ? ` after ${waitedMs} ms` : '';
     this.#story.tell(`${this.#name}, token ${before}: ${what}`);
-    if ('token' in answer) this.token = tokenOf(answer);
+    if ('token' in answer) this.token = causalTokenOf(answer);
     const value = answer.kind === 'found' ? ` ${JSON.parse(answer.value)}` : '';
     const held = 'token' in answer ? `, token ${this.#shown}` : '';
     const told = answer.kind === 'uncovered' ? '503, causal dependencies not satisfied' : answer.kind;

@@ -1,8 +1,15 @@
 /** For `holdfast/simulate`, which puts faults between a database and its engine, and for `holdfast db`. */
-export type { Engine, Session } from '../engine.ts';
-export { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
-export { stepsOf } from '../migrations/list.ts';
-export { statementsOf } from '../migrations/script.ts';
-export { engines, openDatabaseOn } from '../open.ts';
-export { isOwnStatement, mapSql, outlineOf, quoteIdentifier, quoteLiteral, tokensOf } from '../sql-text.ts';
+export type { DatabaseEngine, TransactionSession } from '../engine.ts';
+export { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
+export { migrationStepsOf } from '../migrations/list.ts';
+export { splitSqlStatements } from '../migrations/script.ts';
+export { engineFactory, openDatabaseOnEngine } from '../open.ts';
+export {
+  mapSql,
+  quoteIdentifier,
+  quoteLiteral,
+  sqlOutlineOf,
+  tokenizeSql,
+  usesPlatformTables,
+} from '../sql-text.ts';
 export { tableTypes } from '../table-types/table-types.ts';

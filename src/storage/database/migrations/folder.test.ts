@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { folderWith } from '../../../foundation/typescript/testing/index.ts';
+import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
 import { newSqlite } from '../testing/index.ts';
-import { openWithMigrations, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { migrationsIn } from './folder.ts';
 
-const read = (files) => migrationsIn(folderWith(files));
+const read = (files) => migrationsIn(createFolderWith(files));
 const statementsIn = (text) => read({ '1.sql': text })[0].up;
 
 test('orders files and folders by their numbers, and leaves out what undoes them', () => {
@@ -55,7 +55,7 @@ test('takes options from comments, and runs a concurrent build without a transac
 });
 
 test('reads what editors on Windows save, and refuses what it would misread', () => {
-  const folder = folderWith({ '1.sql': "\uFEFFSELECT 'é\r\n';\r\n" });
+  const folder = createFolderWith({ '1.sql': "\uFEFFSELECT 'é\r\n';\r\n" });
   writeFileSync(join(folder, '2.sql'), Buffer.from("\uFEFFSELECT 'é\n'", 'utf16le'));
   expect(migrationsIn(folder).map(({ up }) => up)).toEqual([["SELECT 'é\n'"], ["SELECT 'é\n'"]]);
 
@@ -69,15 +69,17 @@ test('reads what editors on Windows save, and refuses what it would misread', ()
 test('continues where Prisma has stopped, and names a file that fails or was edited', async () => {
   const { place } = await removeAfterTest(newSqlite());
   const before = await openWithMigrations(place, []);
-  await rowsOf(before, 'CREATE TABLE a (n INTEGER)');
-  await rowsOf(before, 'CREATE TABLE _prisma_migrations (migration_name, finished_at, rolled_back_at)');
-  await rowsOf(before, "INSERT INTO _prisma_migrations VALUES ('1_a', 1, NULL), ('2_b', NULL, NULL)");
+  await selectRows(before, 'CREATE TABLE a (n INTEGER)');
+  await selectRows(before, 'CREATE TABLE _prisma_migrations (migration_name, finished_at, rolled_back_at)');
+  await selectRows(before, "INSERT INTO _prisma_migrations VALUES ('1_a', 1, NULL), ('2_b', NULL, NULL)");
 
   const files = {
     '1_a/migration.sql': 'CREATE TABLE a (n INTEGER);',
     '2_b/migration.sql': 'INSERT INTO a VALUES (1);',
   };
-  expect(await rowsOf(await openWithMigrations(place, read(files)), 'SELECT n FROM a')).toEqual([{ n: 1 }]);
+  expect(await selectRows(await openWithMigrations(place, read(files)), 'SELECT n FROM a')).toEqual([
+    { n: 1 },
+  ]);
   await expect(openWithMigrations(place, read({ ...files, '3_c.sql': 'NONSENSE' }))).rejects.toThrow(
     '3 (3_c) of test failed',
   );

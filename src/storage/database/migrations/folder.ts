@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { AnyTables, MigrationOptions, Migrations } from './list.ts';
-import { parseScript } from './script.ts';
+import { parseMigrationScript } from './script.ts';
 
 interface Entry {
   readonly name: string;
@@ -32,7 +32,7 @@ export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migratio
   return entries.map(({ name, file, createdAtMs }): MigrationOptions => {
     const bytes = readFileSync(file);
     const sha256 = createHash('sha256').update(bytes).digest('hex');
-    return { ...parseScript(decode(bytes, file), file), origin: { name, sha256, createdAtMs } };
+    return { ...parseMigrationScript(decode(bytes, file), file), origin: { name, sha256, createdAtMs } };
   });
 }
 

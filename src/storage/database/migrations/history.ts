@@ -1,8 +1,8 @@
 import { type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { Engine } from '../engine.ts';
+import type { DatabaseEngine } from '../engine.ts';
 import { floatMarker } from '../values/catalog.ts';
-import { type AnyTables, type MigrationStep, titleOf } from './list.ts';
+import { type AnyTables, type MigrationStep, migrationTitleOf } from './list.ts';
 
 type Db = Kysely<AnyTables>;
 
@@ -30,7 +30,7 @@ export const historyTableSql = {
 } as const;
 
 /** Returns which of the two tables of the history exist. */
-async function historyTables(db: Db, system: Engine['system']): Promise<readonly string[]> {
+async function historyTables(db: Db, system: DatabaseEngine['system']): Promise<readonly string[]> {
   const select =
     system === 'sqlite'
       ? sql`SELECT name FROM sqlite_master WHERE name IN ('schema_versions', 'holdfast_migrations')`
@@ -39,9 +39,9 @@ async function historyTables(db: Db, system: Engine['system']): Promise<readonly
   return ((await select.execute(db)).rows as { name: string }[]).map(({ name }) => name);
 }
 
-export async function readHistory(
+export async function readMigrationHistory(
   db: Db,
-  system: Engine['system'],
+  system: DatabaseEngine['system'],
   owner: string,
 ): Promise<MigrationHistory> {
   const tables = await historyTables(db, system);
@@ -59,7 +59,7 @@ export async function readHistory(
 const byVersion = (a: Applied, b: Applied): number => a.version - b.version;
 
 /** Throws `failed_precondition` if a program with these migrations must not use the database. */
-export function checkHistory(
+export function checkMigrationHistory(
   owner: string,
   { version, applied }: MigrationHistory,
   steps: readonly MigrationStep[],
@@ -79,7 +79,7 @@ export function checkHistory(
       : `write it as { up, replaces: ['${checksum}'] }.`;
     throw refusal(
       moved === undefined
-        ? `${titleOf(step, owner)} was edited after it was applied: restore it and append a ` +
+        ? `${migrationTitleOf(step, owner)} was edited after it was applied: restore it and append a ` +
             `new one. If both texts have the same effect, ${option}`
         : `The migrations of ${owner} were reordered: the database applied as migration ${number} what is ` +
             `now migration ${moved.version}. Move it back, and append the others after it.`,
@@ -104,7 +104,7 @@ export function unrecordedMigrations(
 /** The transaction must hold the migration lock. */
 export async function record(
   tx: Db,
-  system: Engine['system'],
+  system: DatabaseEngine['system'],
   owner: string,
   steps: readonly MigrationStep[],
   version: number,

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Transaction } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { outlineOf, tokensOf } from '../sql-text.ts';
+import { sqlOutlineOf, tokenizeSql } from '../sql-text.ts';
 
 /** The table types of a database whose tables are not declared: any name is accepted. */
 // biome-ignore lint/suspicious/noExplicitAny: Kysely's own way to switch off the checks of names
@@ -59,7 +59,7 @@ export interface MigrationStep extends MigrationOptions {
 }
 
 /** Throws `invalid_argument` for an entry that is not a migration. */
-export function stepsOf(owner: string, migrations: Migrations): readonly MigrationStep[] {
+export function migrationStepsOf(owner: string, migrations: Migrations): readonly MigrationStep[] {
   return Array.from(migrations, (migration, index) => {
     const hasOptions = typeof migration === 'object' && migration !== null && !Array.isArray(migration);
     const options = (hasOptions ? migration : { up: migration }) as MigrationOptions;
@@ -67,7 +67,7 @@ export function stepsOf(owner: string, migrations: Migrations): readonly Migrati
     if (problem !== undefined) {
       throw new HoldfastError(
         'invalid_argument',
-        `${titleOf({ ...options, version: index + 1 }, owner)} ${problem}.`,
+        `${migrationTitleOf({ ...options, version: index + 1 }, owner)} ${problem}.`,
       );
     }
     return { ...options, version: index + 1, checksum: checksumOf(options.up) };
@@ -75,7 +75,7 @@ export function stepsOf(owner: string, migrations: Migrations): readonly Migrati
 }
 
 /** Names a migration in a message. */
-export const titleOf = (
+export const migrationTitleOf = (
   { version, origin }: Pick<MigrationStep, 'version' | 'origin'>,
   owner: string,
 ): string => `Migration ${version}${origin === undefined ? '' : ` (${origin.name})`} of ${owner}`;
@@ -98,7 +98,7 @@ function problemOf({
     return 'must be a statement, a list of statements or a function';
   }
   const usesSession =
-    transaction === false && texts.some((text) => /^(set|begin|start)\b/.test(outlineOf(text)));
+    transaction === false && texts.some((text) => /^(set|begin|start)\b/.test(sqlOutlineOf(text)));
   return usesSession
     ? 'cannot use SET or BEGIN without a transaction: each statement has its own connection'
     : undefined;
@@ -110,6 +110,6 @@ function problemOf({
  */
 function checksumOf(up: Change): string {
   if (typeof up === 'function') return 'function';
-  const tokens = JSON.stringify([up].flat().map(tokensOf));
+  const tokens = JSON.stringify([up].flat().map(tokenizeSql));
   return createHash('sha256').update(tokens).digest('hex').slice(0, 16);
 }

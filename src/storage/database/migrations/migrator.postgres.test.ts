@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import pg from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import { expectAdoption, releasedMigrations } from '../testing/migrations-acceptance.ts';
-import { openWithMigrations, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
 
 const newPlace = async () => (await removeAfterTest(newPostgres())).place;
@@ -29,13 +29,13 @@ it.each(['schema=shop', 'schema=shop&pgbouncer=true'])(
     const { url } = await releasedPlace();
     for (const list of [releasedMigrations, [...releasedMigrations, 'UPDATE prices SET cents = 5']]) {
       const db = await openWithMigrations({ url: `${url}?${query}` }, list);
-      expect(await rowsOf(db, 'SELECT current_schema() AS name, cents FROM prices')).toEqual([
+      expect(await selectRows(db, 'SELECT current_schema() AS name, cents FROM prices')).toEqual([
         { name: 'public', cents: 5 },
       ]);
       expect(db.warnings).toEqual([expect.stringContaining('schema is not supported for tables')]);
     }
     const staging = await openWithMigrations({ url: `${url}?schema=staging` }, releasedMigrations);
-    expect(await rowsOf(staging, 'SELECT count(*) FROM staging.prices')).toEqual([{ count: 1 }]);
+    expect(await selectRows(staging, 'SELECT count(*) FROM staging.prices')).toEqual([{ count: 1 }]);
   },
 );
 
@@ -44,13 +44,13 @@ it('a new service gets its schema beside the tables of release 0b06e541', async 
   const db = await openWithMigrations({ url }, [], {
     schema: { owner: 'other', migrations: releasedMigrations },
   });
-  expect(await rowsOf(db, 'SELECT count(*) FROM shop.prices')).toEqual([{ count: 1 }]);
+  expect(await selectRows(db, 'SELECT count(*) FROM shop.prices')).toEqual([{ count: 1 }]);
 });
 
 it('a migration waits 250 ms for a lock', async () => {
   const up = (name) => `CREATE TABLE ${name} AS SELECT current_setting('lock_timeout') AS wait`;
   const db = await openWithMigrations(await newPlace(), [up('a'), { up: up('b'), transaction: false }]);
-  expect(await rowsOf(db, 'TABLE a UNION TABLE b')).toEqual([{ wait: '250ms' }]);
+  expect(await selectRows(db, 'TABLE a UNION TABLE b')).toEqual([{ wait: '250ms' }]);
 });
 
 it('an instance learns of a {json} column that another has added', async () => {
@@ -76,7 +76,7 @@ it('a migration can use the enum value that the previous one added', async () =>
     "ALTER TYPE size ADD VALUE 'm'",
     "INSERT INTO cups (size) VALUES ('m')",
   ]);
-  expect(await rowsOf(db, 'SELECT * FROM cups')).toEqual([{ id: 1, size: 'm', path: '{id}' }]);
+  expect(await selectRows(db, 'SELECT * FROM cups')).toEqual([{ id: 1, size: 'm', path: '{id}' }]);
 });
 
 it.each([true, false])(
@@ -94,11 +94,11 @@ it.each([true, false])(
     const up = ['INSERT INTO prices (cents) VALUES (6)', 'ALTER TABLE prices ADD COLUMN unit TEXT'];
     const migrated = next.migrate('test', [...releasedMigrations, { up, transaction }]);
     while (next.warnings.length === 0)
-      expect(await rowsOf(old, 'SELECT cents FROM prices WHERE id = 1')).toEqual([{ cents: 5 }]);
+      expect(await selectRows(old, 'SELECT cents FROM prices WHERE id = 1')).toEqual([{ cents: 5 }]);
     expect(next.warnings).toEqual([expect.stringContaining('Migration 3 of test is waiting for a lock')]);
     await backup.query('COMMIT');
     await migrated;
-    expect(await rowsOf(old, 'SELECT unit FROM prices')).toEqual([{ unit: null }, { unit: null }]);
+    expect(await selectRows(old, 'SELECT unit FROM prices')).toEqual([{ unit: null }, { unit: null }]);
   },
 );
 
@@ -108,12 +108,12 @@ it.each([
     '"By cents"\r\non public."prices"(cents)',
 ])('the invalid index of a failed concurrent build is built again: %#', async (up) => {
   const db = await openWithMigrations(await newPlace(), releasedMigrations);
-  await rowsOf(db, 'INSERT INTO prices (cents) VALUES (5)');
+  await selectRows(db, 'INSERT INTO prices (cents) VALUES (5)');
   const list = [...releasedMigrations, { up, transaction: false }];
   await expect(db.migrate('test', list)).rejects.toThrow(
     'Migration 3 of test failed and may be partly applied',
   );
-  await rowsOf(db, 'DELETE FROM prices WHERE id = 2');
+  await selectRows(db, 'DELETE FROM prices WHERE id = 2');
   await db.migrate('test', list);
-  expect(await rowsOf(db, 'SELECT indexrelid FROM pg_index WHERE NOT indisvalid')).toEqual([]);
+  expect(await selectRows(db, 'SELECT indexrelid FROM pg_index WHERE NOT indisvalid')).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
 import { SqliteConnection } from '../sqlite/connection.ts';
 import { expectAdoption, releasedMigrations } from '../testing/migrations-acceptance.ts';
-import { openWithMigrations, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newSqlite } from '../testing/place.ts';
 
 const first = [
@@ -33,9 +33,9 @@ it.each([
   ],
 ])('rebuilding a table %s keeps the rows that refer to it, and reuses no id', async (_, migration) => {
   const db = await openWithMigrations({ file: ':memory:' }, [first, migration]);
-  expect(await rowsOf(db, 'SELECT * FROM orders')).toEqual([{ owner: 1 }, { owner: 2 }]);
-  expect(await rowsOf(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
-  await expect(rowsOf(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
+  expect(await selectRows(db, 'SELECT * FROM orders')).toEqual([{ owner: 1 }, { owner: 2 }]);
+  expect(await selectRows(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
+  await expect(selectRows(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
 });
 
 it.each([[rebuild('id = 1')], [['DROP TABLE users']]])(
@@ -45,10 +45,10 @@ it.each([[rebuild('id = 1')], [['DROP TABLE users']]])(
     await expect(db.migrate('test', [first, up])).rejects.toThrow(
       'rows of orders that refer to missing rows',
     );
-    expect(await rowsOf(db, 'SELECT count(*) AS n FROM users JOIN orders ON owner = id')).toEqual([
+    expect(await selectRows(db, 'SELECT count(*) AS n FROM users JOIN orders ON owner = id')).toEqual([
       { n: 2 },
     ]);
-    await expect(rowsOf(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
+    await expect(selectRows(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
   },
 );
 
@@ -62,13 +62,13 @@ it('an instance keeps writing while another drops a column, rebuilds a table and
     rebuild(),
     ['ALTER TABLE users ADD is_new {boolean} DEFAULT TRUE'],
   ]) {
-    await rowsOf(old, 'UPDATE users SET id = id');
-    await rowsOf(old, 'SELECT * FROM users');
+    await selectRows(old, 'UPDATE users SET id = id');
+    await selectRows(old, 'SELECT * FROM users');
     list.push(migration);
     await openWithMigrations(place, list);
   }
-  await expect(rowsOf(old, 'UPDATE users SET is_new = 2')).rejects.toThrow('takes a boolean');
-  expect(await rowsOf(old, 'SELECT * FROM users')).toContainEqual({ id: 1, name: null, is_new: true });
+  await expect(selectRows(old, 'UPDATE users SET is_new = 2')).rejects.toThrow('takes a boolean');
+  expect(await selectRows(old, 'SELECT * FROM users')).toContainEqual({ id: 1, name: null, is_new: true });
 });
 
 it('a SQLite file of release 0b06e541 is adopted, and its columns keep their meaning', async () => {
@@ -112,5 +112,5 @@ it('a start with nothing to migrate writes nothing, and reads the catalog once',
 
 it('rebuilding an empty table reuses no id', async () => {
   const db = await openWithMigrations({ file: ':memory:' }, [first, 'DELETE FROM users', rebuild()]);
-  expect(await rowsOf(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
+  expect(await selectRows(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
 });

@@ -4,20 +4,26 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../bookkeeping.ts';
 import type { ConnectionOptions } from '../connection.ts';
 import { kyselyPropsOf } from '../dialect.ts';
-import { DatabaseUnavailable, ForeignKeysEnforced } from '../errors.ts';
+import { DatabaseUnavailable, ForeignKeysEnforcedError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { withRetries } from '../retry.ts';
-import { mapSql, outlineOf } from '../sql-text.ts';
+import { mapSql, sqlOutlineOf } from '../sql-text.ts';
 import { expandPlaceholders, placeholders } from '../values/types.ts';
 import {
-  checkHistory,
+  checkMigrationHistory,
   type MigrationHistory,
-  readHistory,
+  readMigrationHistory,
   record,
   unrecordedMigrations,
 } from './history.ts';
-import { type AnyTables, type MigrationStep, type Migrations, stepsOf, titleOf } from './list.ts';
-import { createsInPublic, isAppliedByAnotherTool, withoutPublicSchema } from './other-tools.ts';
+import {
+  type AnyTables,
+  type MigrationStep,
+  type Migrations,
+  migrationStepsOf,
+  migrationTitleOf,
+} from './list.ts';
+import { isAppliedByAnotherTool, isCurrentSchemaPublic, withoutPublicSchema } from './other-tools.ts';
 
 type Tx = Transaction<AnyTables>;
 
@@ -42,13 +48,13 @@ export class Migrator {
   constructor(options: ConnectionOptions, owner: string, migrations: Migrations) {
     this.#options = options;
     this.#owner = owner;
-    this.#steps = stepsOf(owner, migrations);
+    this.#steps = migrationStepsOf(owner, migrations);
   }
 
   /** Returns the history, or throws if this program must not use the database. It changes nothing. */
   async check(db: Kysely<AnyTables> = this.#db()): Promise<MigrationHistory> {
-    const history = await readHistory(db, this.#options.engine.system, this.#owner);
-    checkHistory(this.#owner, history, this.#steps);
+    const history = await readMigrationHistory(db, this.#options.engine.system, this.#owner);
+    checkMigrationHistory(this.#owner, history, this.#steps);
     return history;
   }
 
@@ -61,7 +67,7 @@ export class Migrator {
       await this.#whenFree(step, () => this.#applyOnce(step)).catch((error: unknown) => {
         if (error instanceof HoldfastError && !isLockTimeout(error)) throw error;
         const effect = step.transaction === false ? 'may be partly applied' : 'was rolled back';
-        const text = `${titleOf(step, this.#owner)} failed and ${effect}`;
+        const text = `${migrationTitleOf(step, this.#owner)} failed and ${effect}`;
         throw new HoldfastError('failed_precondition', `${text}: ${describeError(error)}`, {
           cause: error,
         });
@@ -100,7 +106,7 @@ export class Migrator {
       } catch (error) {
         if (!isLockTimeout(error) || host.clock.nowMs() >= endMs) throw error;
       }
-      warn(`${titleOf(step, this.#owner)} is waiting for a lock, and keeps trying.`);
+      warn(`${migrationTitleOf(step, this.#owner)} is waiting for a lock, and keeps trying.`);
       await after(host.clock, limits.migrationPauseMs * (0.5 + host.random.u32() / 2 ** 32));
     }
   }
@@ -114,7 +120,7 @@ export class Migrator {
       return withRetries(host, attempt, telemetry.countRetry);
     };
     const remaining = await applyAs(isOutside ? 'migration lock' : 'migration').catch((error: unknown) => {
-      if (error instanceof ForeignKeysEnforced) return applyAs('rebuild');
+      if (error instanceof ForeignKeysEnforcedError) return applyAs('rebuild');
       throw error;
     });
     for (const text of remaining) await sql.raw(text).execute(this.#db());
@@ -135,11 +141,11 @@ export class Migrator {
     const remaining: string[] = [];
     if (system === 'postgresql') await this.#prepare(db, step);
     const isRelocated =
-      system === 'postgresql' && step.origin !== undefined && !(await createsInPublic(db));
+      system === 'postgresql' && step.origin !== undefined && !(await isCurrentSchemaPublic(db));
     if (typeof step.up === 'function') await step.up(tx);
     for (const source of typeof step.up === 'function' ? [] : [step.up].flat()) {
       let text = expandPlaceholders(isRelocated ? withoutPublicSchema(source) : source, system);
-      if (step.transaction !== false && / index concurrently /.test(outlineOf(text))) {
+      if (step.transaction !== false && / index concurrently /.test(sqlOutlineOf(text))) {
         throw new Error('CONCURRENTLY cannot run in a transaction: write { up, transaction: false }.');
       }
       // On SQLite, CONCURRENTLY is removed. There is only one writer anyway, the transaction serves as the
@@ -150,7 +156,7 @@ export class Migrator {
       const execute = () => sql.raw(text).execute(db);
       // Outside a transaction the earlier statements have committed, so only this one is repeated.
       if (isOutside) await this.#whenFree(step, execute);
-      else if (step.transaction === false && outlineOf(text).startsWith('vacuum')) remaining.push(text);
+      else if (step.transaction === false && sqlOutlineOf(text).startsWith('vacuum')) remaining.push(text);
       else await execute();
     }
     await record(bookkeeping(tx), system, this.#owner, [step], step.version);

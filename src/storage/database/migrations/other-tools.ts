@@ -1,11 +1,11 @@
 import { type Kysely, sql } from 'kysely';
-import type { Engine } from '../engine.ts';
+import type { DatabaseEngine } from '../engine.ts';
 import type { AnyTables, MigrationOrigin } from './list.ts';
 
 /** Whether Prisma or Drizzle has recorded this file as applied, before the project moved to Holdfast. */
 export async function isAppliedByAnotherTool(
   db: Kysely<AnyTables>,
-  system: Engine['system'],
+  system: DatabaseEngine['system'],
   { name, sha256, createdAtMs }: MigrationOrigin,
 ): Promise<boolean> {
   const hasRow = async (query: ReturnType<typeof sql>): Promise<boolean> =>
@@ -32,7 +32,7 @@ export async function isAppliedByAnotherTool(
   return hasRow(sql`SELECT 1 FROM ${sql.table(drizzle)} WHERE ${isSame}`);
 }
 
-export async function createsInPublic(db: Kysely<AnyTables>): Promise<boolean> {
+export async function isCurrentSchemaPublic(db: Kysely<AnyTables>): Promise<boolean> {
   const { rows } = await sql`SELECT WHERE current_schema() = 'public'`.execute(db);
   return rows.length > 0;
 }

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { mapSql, outlineOf } from '../sql-text.ts';
+import { mapSql, sqlOutlineOf } from '../sql-text.ts';
 import type { MigrationOptions } from './list.ts';
 
 /** Where dbmate, goose, sql-migrate and node-pg-migrate begin the statements that undo a migration. */
@@ -19,11 +19,11 @@ const needsNoTransaction = /^(vacuum\b|(create (unique )?index|drop index|reinde
 const hasBlock = /^\s*create\s+(temp(orary)?\s+|or\s+replace\s+)?(trigger|function|procedure)\b/i;
 
 /** Reads an SQL file as one migration. */
-export function parseScript(text: string, file: string): MigrationOptions {
+export function parseMigrationScript(text: string, file: string): MigrationOptions {
   const script = text.slice(0, downMarker.exec(text)?.index).replaceAll(psqlGuard, '');
   // The script's own transaction control is removed, because the migration already runs in a transaction.
-  const up = statementsOf(script).filter((each) => !transactionControl.test(outlineOf(each)));
-  const isOutside = up.some((each) => needsNoTransaction.test(outlineOf(each)));
+  const up = splitSqlStatements(script).filter((each) => !transactionControl.test(sqlOutlineOf(each)));
+  const isOutside = up.some((each) => needsNoTransaction.test(sqlOutlineOf(each)));
   const options = { ...(isOutside && { transaction: false }), ...optionsIn(script, file) };
 
   if (options.transaction === false) refuseSettings(up, file);
@@ -51,7 +51,7 @@ function refuseSettings(statements: readonly string[], file: string): void {
 }
 
 /** Splits a script at the semicolons that are outside strings, comments, parentheses and bodies. */
-export function statementsOf(script: string): string[] {
+export function splitSqlStatements(script: string): string[] {
   // Returns the script with everything but code blanked out, at the same length.
   const masked = (text: string): string => {
     if (breakpoint.test(text)) return ';'.padEnd(text.length);

@@ -1,33 +1,33 @@
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { describeError, must } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
-import type { ServerState } from '../engine.ts';
+import type { DatabaseServerState } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { splitServerUrls } from '../place.ts';
-import { PositionHistory } from './core/positions.ts';
+import { WalPositionHistory } from './core/positions.ts';
 import type { PoolOptions } from './pool.ts';
 import { Server } from './server.ts';
 
-export interface ClusterOptions extends PoolOptions {
+export interface PostgresHostGroupOptions extends PoolOptions {
   readonly log: Logger | undefined;
 }
 
 /** Checks the health of all servers, and follows the primary. It never promotes a server. */
-export class Cluster {
+export class PostgresHostGroup {
   readonly servers: readonly Server[];
-  readonly positions = new PositionHistory(limits.positionsMax);
+  readonly positions = new WalPositionHistory(limits.positionsMax);
   readonly #clock: Clock;
   readonly #log: Logger | undefined;
   /** The highest timeline seen, by system identifier. A primary on a lower one has been replaced. */
   readonly #timelines = new Map<string, number>();
   readonly #timers = new Map<Server, Timer>();
-  readonly #loggedRoles = new Map<Server, ServerState['role']>();
+  readonly #loggedRoles = new Map<Server, DatabaseServerState['role']>();
   /** The server that was the primary last; it may be down. */
   #primary: Server | undefined;
   #isClosed = false;
 
-  constructor(url: string, options: ClusterOptions) {
+  constructor(url: string, options: PostgresHostGroupOptions) {
     this.servers = splitServerUrls(url).map((address) => new Server(address, options));
     this.#clock = options.clock;
     this.#log = options.log;
@@ -62,7 +62,7 @@ export class Cluster {
     throw new DatabaseUnavailable(new Error(why), { isTransient: !this.#isClosed });
   }
 
-  roleOf(server: Server): ServerState['role'] {
+  roleOf(server: Server): DatabaseServerState['role'] {
     const { health } = server;
     if (health === undefined) return 'down';
     if (health.timelineId < (this.#timelines.get(health.systemId) ?? 0)) return 'stale';
@@ -71,7 +71,7 @@ export class Cluster {
     return health.mode === 'writable' ? 'primary' : 'read-only';
   }
 
-  states(): readonly ServerState[] {
+  states(): readonly DatabaseServerState[] {
     return this.servers.map((server) => {
       const { name, health } = server;
       const role = this.roleOf(server);
@@ -121,7 +121,7 @@ export class Cluster {
     if (this.#primary !== previous) previous?.disconnect();
   }
 
-  #logRole(server: Server, role: ServerState['role']): void {
+  #logRole(server: Server, role: DatabaseServerState['role']): void {
     const before = this.#loggedRoles.get(server);
     this.#loggedRoles.set(server, role);
     const isHealthy = role === 'primary' || role === 'replica';

@@ -1,5 +1,5 @@
 import pg from 'pg';
-import type { Statement } from '../engine.ts';
+import type { SqlStatement } from '../engine.ts';
 import { parseNumber } from '../values/results.ts';
 
 type Parser = (text: string) => unknown;
@@ -9,7 +9,7 @@ const dateArray = 1182;
 const textArray = 1009;
 
 /** BIGINT and COUNT(*) are numbers, as on SQLite. A DATE stays text: a `Date` would have a time zone. */
-export function parserOf(oid: number): Parser {
+export function parserForTypeOid(oid: number): Parser {
   if (oid === INT8) return parseNumber;
   if (oid === DATE) return String;
   return pg.types.getTypeParser(oid === dateArray ? textArray : oid);
@@ -22,21 +22,21 @@ const rawParserOf = (oid: number): Parser =>
   unparsedTypes.has(oid) ? String : pg.types.getTypeParser(oid);
 
 /** Converts the rows of a statement. Setting this up costs more than a few rows, so it is reused. */
-export class Columns {
-  static readonly none: Columns = new this([], undefined);
-  readonly rawRows: Statement['rawRows'];
+export class RowConverter {
+  static readonly none: RowConverter = new this([], undefined);
+  readonly rawRows: SqlStatement['rawRows'];
   /** The NUMERIC columns that come from no table. */
   readonly computed: readonly string[];
   readonly #names: readonly string[];
   readonly #parsers: readonly Parser[];
   readonly #empty: Record<string, unknown>;
 
-  constructor(fields: readonly pg.FieldDef[], rawRows: Statement['rawRows']) {
+  constructor(fields: readonly pg.FieldDef[], rawRows: SqlStatement['rawRows']) {
     const computed = fields.filter(({ dataTypeID, tableID }) => dataTypeID === NUMERIC && tableID === 0);
     this.rawRows = rawRows;
     this.computed = computed.map(({ name }) => name);
     this.#names = fields.map(({ name }) => name);
-    this.#parsers = fields.map(({ dataTypeID }) => (rawRows ? rawParserOf : parserOf)(dataTypeID));
+    this.#parsers = fields.map(({ dataTypeID }) => (rawRows ? rawParserOf : parserForTypeOid)(dataTypeID));
     this.#empty = Object.fromEntries(fields.map(({ name }) => [name, null]));
   }
 

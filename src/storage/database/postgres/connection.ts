@@ -1,8 +1,8 @@
 import type pg from 'pg';
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
-import type { Statement } from '../engine.ts';
+import type { SqlStatement } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { markOutdated } from './errors.ts';
+import { markStatementOutdated } from './errors.ts';
 import { PreparedStatements } from './prepared.ts';
 import { type QueryOptions, StatementQuery } from './query.ts';
 import { noScope, type ServiceScope } from './scope.ts';
@@ -86,7 +86,7 @@ export class PostgresConnection {
   }
 
   /** Runs exactly one statement. */
-  query(statement: Statement, options: QueryOptions = {}): Promise<StatementQuery> {
+  query(statement: SqlStatement, options: QueryOptions = {}): Promise<StatementQuery> {
     const { timeoutMs = this.#timeoutMs, preamble, isRetried } = options;
     return new Promise((resolve, reject) => {
       const query = new StatementQuery(statement, preamble, isRetried ? this.#state.statements : undefined);
@@ -95,7 +95,7 @@ export class PostgresConnection {
           query.succeeded();
           return query.rowError === undefined ? resolve(query) : reject(query.rowError);
         }
-        if (query.isReused) markOutdated(error);
+        if (query.isReused) markStatementOutdated(error);
         query.failed();
         reject(error);
       });

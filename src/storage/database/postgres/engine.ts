@@ -1,27 +1,34 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import { describeError, ignore } from '../../../foundation/std/index.ts';
-import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
-import { OutcomeUnknown } from '../errors.ts';
+import type {
+  BeginOptions,
+  DatabaseEngine,
+  DatabaseServerState,
+  SqlStatement,
+  StatementResult,
+  TransactionSession,
+} from '../engine.ts';
+import { OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { ConnectionsLease } from '../process-connections.ts';
 import { replacedAttemptError } from '../replaced-attempt.ts';
 import type { PermitHolder } from '../semaphore.ts';
-import { outlineOf } from '../sql-text.ts';
-import type { Cluster } from './cluster.ts';
+import { sqlOutlineOf } from '../sql-text.ts';
+import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
-import { endsSession, failureOf } from './errors.ts';
-import type { Replicas } from './replicas.ts';
+import { classifyPostgresError, endsSession } from './errors.ts';
+import type { ReadReplicaSelector } from './replicas.ts';
 import { ReservedConnection } from './reservation.ts';
 import { usesWritingRoutine, type WritingRoutine, writingRoutines } from './routines.ts';
 import { noScope, type ServiceScope } from './scope.ts';
 import type { Server } from './server.ts';
 import type { PostgresSignals } from './signals.ts';
-import { begin } from './transaction.ts';
+import { beginPostgresTransaction } from './transaction.ts';
 
 /** The connections to the hosts of one URL. Several services may share them. */
-export interface Connections {
-  readonly cluster: Cluster;
-  readonly replicas: Replicas;
+export interface PostgresConnections {
+  readonly cluster: PostgresHostGroup;
+  readonly replicas: ReadReplicaSelector;
   readonly signals: PostgresSignals;
   /** The scopes of the engines that use them. */
   readonly holders: Set<PermitHolder>;
@@ -29,18 +36,18 @@ export interface Connections {
 }
 
 /** One service's access to PostgreSQL. */
-export class PostgresEngine implements Engine {
+export class PostgresEngine implements DatabaseEngine {
   readonly system = 'postgresql';
   readonly schema: string | undefined;
   readonly signals: PostgresSignals;
-  readonly #lease: ConnectionsLease<Connections>;
-  readonly #cluster: Cluster;
+  readonly #lease: ConnectionsLease<PostgresConnections>;
+  readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
-  readonly #replicas: Replicas;
+  readonly #replicas: ReadReplicaSelector;
   readonly #scope: ServiceScope;
   #writingRoutines: readonly WritingRoutine[] = [];
 
-  constructor(lease: ConnectionsLease<Connections>, clock: Clock, scope = noScope) {
+  constructor(lease: ConnectionsLease<PostgresConnections>, clock: Clock, scope = noScope) {
     const { cluster, replicas, signals, holders } = lease.value;
     this.schema = cluster.servers[0]?.settings.schema;
     this.signals = signals;
@@ -54,10 +61,10 @@ export class PostgresEngine implements Engine {
   }
 
   async read(
-    statement: Statement,
+    statement: SqlStatement,
     stalenessMsMax?: number,
     reserved?: ReservedConnection,
-  ): Promise<Result> {
+  ): Promise<StatementResult> {
     const replaced = replacedAttemptError();
     if (replaced !== undefined && (await this.#mayWrite(statement))) throw replaced;
 
@@ -77,7 +84,7 @@ export class PostgresEngine implements Engine {
       connection.release();
       return result;
     } catch (error) {
-      const failure = failureOf(error);
+      const failure = classifyPostgresError(error);
       const isLost = failure === 'connection';
       connection.release(isLost || endsSession(error));
 
@@ -86,7 +93,7 @@ export class PostgresEngine implements Engine {
       if (replica !== undefined && (isLost || failure === 'conflict'))
         this.#replicas.skip(server, 'failure');
       if (replica === undefined && isLost && (await this.#mayWrite(statement)))
-        throw new OutcomeUnknown(error);
+        throw new OutcomeUnknownError(error);
       throw server.translate(error, { isWrite: false });
     }
   }
@@ -95,7 +102,7 @@ export class PostgresEngine implements Engine {
     this.#writingRoutines = (await this.read(writingRoutines)).rows as WritingRoutine[];
   }
 
-  async #mayWrite(statement: Statement): Promise<boolean> {
+  async #mayWrite(statement: SqlStatement): Promise<boolean> {
     if (statement === writingRoutines || statement.bookkeeping !== undefined) return false;
 
     // Another program may have added a function, so the list is read again. While the server is down, the
@@ -104,7 +111,7 @@ export class PostgresEngine implements Engine {
     return usesWritingRoutine(statement.sql, this.#writingRoutines);
   }
 
-  async run(statement: Statement, kind?: 'migration'): Promise<Result> {
+  async run(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult> {
     const server = this.#cluster.primary('write');
     const scope = this.#scope;
     if (kind === undefined) return this.#runOn(server, await server.acquire({ scope }), statement);
@@ -112,7 +119,7 @@ export class PostgresEngine implements Engine {
     return server.withMigrationConnection((connection) => {
       // A concurrent index build gets no lock timeout, because it has to wait for older transactions and
       // blocks no query meanwhile.
-      if (!/ concurrently\b/.test(outlineOf(statement.sql))) {
+      if (!/ concurrently\b/.test(sqlOutlineOf(statement.sql))) {
         // If the connection fails, the statement reports it.
         connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(() => {});
       }
@@ -127,9 +134,9 @@ export class PostgresEngine implements Engine {
   async #runOn(
     server: Server,
     connection: PostgresConnection,
-    statement: Statement,
+    statement: SqlStatement,
     scope = this.#scope,
-  ): Promise<Result> {
+  ): Promise<StatementResult> {
     const hasSettings = scope.inStatement.length > 0;
     const changesSession = hasSettings && !connection.isProxied;
     const preamble = { commands: changesSession ? [] : scope.inStatement, completed: 0 };
@@ -140,21 +147,24 @@ export class PostgresEngine implements Engine {
       await releaseWith(connection, changesSession ? scope.restoreSessionSql : undefined);
       return result;
     } catch (error) {
-      const failure = failureOf(error);
+      const failure = classifyPostgresError(error);
       const isBroken = failure === 'connection' || failure === 'read-only' || endsSession(error);
       connection.release(isBroken || changesSession);
 
-      if (failure === 'connection') throw new OutcomeUnknown(error);
+      if (failure === 'connection') throw new OutcomeUnknownError(error);
       if (hasSettings && !changesSession && needsOwnRoundTrip(error)) throw poolerRefusal(error);
       throw server.translate(error, { isWrite: true });
     }
   }
 
-  begin(options: BeginOptions): Promise<Session> {
-    return begin({ cluster: this.#cluster, clock: this.#clock, scope: this.#scope }, options);
+  begin(options: BeginOptions): Promise<TransactionSession> {
+    return beginPostgresTransaction(
+      { cluster: this.#cluster, clock: this.#clock, scope: this.#scope },
+      options,
+    );
   }
 
-  async reserve(): Promise<Engine> {
+  async reserve(): Promise<DatabaseEngine> {
     const server = this.#cluster.primary('read');
     const reserved = await ReservedConnection.open(server, this.#scope, this.#clock);
     const parts = { cluster: this.#cluster, clock: this.#clock, scope: reserved.scope };
@@ -164,7 +174,7 @@ export class PostgresEngine implements Engine {
       schema: this.schema,
       read: (statement) => this.read(statement, undefined, reserved),
       run: async (statement) => this.#runOn(server, await reserved.acquire(), statement, reserved.scope),
-      begin: (options) => begin(parts, options, reserved),
+      begin: (options) => beginPostgresTransaction(parts, options, reserved),
       settled: () => this.settled(),
       isReady: () => this.isReady(),
       servers: () => this.servers(),
@@ -179,7 +189,7 @@ export class PostgresEngine implements Engine {
     return this.#cluster.isWritable;
   }
 
-  servers(): readonly ServerState[] {
+  servers(): readonly DatabaseServerState[] {
     return this.#cluster.states();
   }
 

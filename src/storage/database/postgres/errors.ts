@@ -8,12 +8,12 @@
  */
 export type FailureKind = 'conflict' | 'read-only' | 'connection' | 'refused' | 'statement';
 
-export function failureOf(error: unknown): FailureKind {
+export function classifyPostgresError(error: unknown): FailureKind {
   if (!(error instanceof Error)) return 'statement';
   // A five-letter code does not prove that the error has a SQLSTATE: EPIPE has five letters too.
   if (!('severity' in error && 'code' in error)) return isNetworkError(error) ? 'connection' : 'statement';
   const code = String(error.code);
-  if (code === '40001' || code === '40P01' || isOutdated(error)) return 'conflict';
+  if (code === '40001' || code === '40P01' || isStatementOutdated(error)) return 'conflict';
   if (code === '25006') return 'read-only';
   // A wrong number of parameters is a protocol violation too, but does not end the session.
   if (code === '08P01' && error.severity === 'ERROR') return 'statement';
@@ -31,13 +31,13 @@ const outdated = new WeakSet<Error>();
  * marks it if so. Parsing it again may help if its result type has changed, its name is unknown, or its
  * parameters no longer fit the columns' types.
  */
-export function markOutdated(error: Error): void {
+export function markStatementOutdated(error: Error): void {
   const { code, routine } = error as { code?: unknown; routine?: unknown };
   if (routine === 'RevalidateCachedQuery' || /^(26000|42(804|883|725|846|P08))$/.test(String(code)))
     outdated.add(error);
 }
 
-export const isOutdated = (error: unknown): boolean => outdated.has(error as Error);
+export const isStatementOutdated = (error: unknown): boolean => outdated.has(error as Error);
 
 /** `pg` gives its own errors no codes. */
 const isNetworkError = (error: Error): boolean =>

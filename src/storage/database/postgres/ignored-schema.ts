@@ -1,4 +1,4 @@
-import type { Engine } from '../engine.ts';
+import type { DatabaseEngine } from '../engine.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
 /** The service whose tables are looked for. Without a name, the tables of any service count. */
@@ -9,7 +9,10 @@ export interface ServiceTableOwner {
 }
 
 /** Whether migrations that are recorded under `owner` may have created tables of the service. */
-export function isOwnerOf({ service, hasNoMigrations }: ServiceTableOwner, owner: string): boolean {
+export function mayOwnServiceTables(
+  { service, hasNoMigrations }: ServiceTableOwner,
+  owner: string,
+): boolean {
   if (service === undefined || `${owner}/`.startsWith(`${service}/`)) return true;
   return hasNoMigrations === true && owner.startsWith('holdfast/');
 }
@@ -20,12 +23,12 @@ export function isOwnerOf({ service, hasNoMigrations }: ServiceTableOwner, owner
  * adds them next, which erases that evidence, so the result is stored.
  */
 export async function wasSchemaIgnored(
-  engine: Engine,
+  engine: DatabaseEngine,
   schema: string,
   tenant: ServiceTableOwner,
 ): Promise<boolean> {
   const { service } = tenant;
-  const isOwn = (owner: string): boolean => isOwnerOf(tenant, owner);
+  const isOwn = (owner: string): boolean => mayOwnServiceTables(tenant, owner);
   const ownersIn = async (table: string, where = '', ...parameters: string[]): Promise<string[]> => {
     const select = { sql: `SELECT service FROM ${table} ${where}`, parameters };
     const { rows } = await engine.read(select).catch((error: { code?: string }) => {
@@ -49,7 +52,7 @@ export async function wasSchemaIgnored(
   return true;
 }
 
-async function store(engine: Engine, service: string, schema: string): Promise<void> {
+async function store(engine: DatabaseEngine, service: string, schema: string): Promise<void> {
   const session = await engine.begin({ kind: 'exclusive' });
   try {
     const create = 'CREATE TABLE IF NOT EXISTS holdfast_ignored_schemas (service TEXT, name TEXT)';

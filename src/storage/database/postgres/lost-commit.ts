@@ -1,14 +1,14 @@
 import { after, type Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
-import type { Cluster } from './cluster.ts';
-import { epochSql } from './server.ts';
+import type { PostgresHostGroup } from './cluster.ts';
+import { transactionEpochSql } from './server.ts';
 
 type CommitOutcome = 'committed' | 'aborted' | 'unknown';
 type TransactionStatus = CommitOutcome | 'in progress';
 
 interface LostCommit {
-  readonly cluster: Cluster;
+  readonly cluster: PostgresHostGroup;
   readonly clock: Clock;
   readonly id: string;
   /** The server's epoch from before the transaction began. */
@@ -17,7 +17,7 @@ interface LostCommit {
 
 // In another epoch the id may belong to another transaction. The WAL message makes this statement wait for
 // synchronous replicas, as the interrupted COMMIT would have.
-const statusSql = `SELECT CASE WHEN ${epochSql} = $1 THEN pg_xact_status($2) END AS status,
+const statusSql = `SELECT CASE WHEN ${transactionEpochSql} = $1 THEN pg_xact_status($2) END AS status,
   pg_logical_emit_message(true, 'holdfast', '')`;
 
 /** Queries a transaction's outcome after the response to its COMMIT was lost. */

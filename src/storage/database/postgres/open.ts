@@ -1,19 +1,19 @@
-import type { Engine } from '../engine.ts';
+import type { DatabaseEngine } from '../engine.ts';
 import { limits } from '../limits.ts';
 import type { ConnectionsLease, ProcessConnections } from '../process-connections.ts';
 import type { PermitHolder } from '../semaphore.ts';
 import type { WarnOnce } from '../warnings.ts';
-import { Cluster, type ClusterOptions } from './cluster.ts';
-import { type Connections, PostgresEngine } from './engine.ts';
+import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
+import { type PostgresConnections, PostgresEngine } from './engine.ts';
 import { type ServiceTableOwner, wasSchemaIgnored } from './ignored-schema.ts';
-import { Replicas } from './replicas.ts';
+import { ReadReplicaSelector } from './replicas.ts';
 import { ServiceScope } from './scope.ts';
 import type { Server } from './server.ts';
 import { createServiceSchema, findServiceSchema } from './service-schema.ts';
 import { PostgresSignals } from './signals.ts';
 import { schemaFromUrl } from './url.ts';
 
-export interface PostgresOptions extends ClusterOptions, ServiceTableOwner {
+export interface PostgresOptions extends PostgresHostGroupOptions, ServiceTableOwner {
   readonly connections?: ProcessConnections | undefined;
 }
 
@@ -23,7 +23,11 @@ const effects: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Connects to the hosts of `url`. Rejects if none of them is a primary. */
-export async function openPostgres(url: string, options: PostgresOptions, warn: WarnOnce): Promise<Engine> {
+export async function openPostgres(
+  url: string,
+  options: PostgresOptions,
+  warn: WarnOnce,
+): Promise<DatabaseEngine> {
   const schema = schemaFromUrl(url);
   if (schema === undefined) return openEngine(url, options, warn);
 
@@ -43,7 +47,7 @@ export async function openPostgres(url: string, options: PostgresOptions, warn: 
   return engine;
 }
 
-async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce): Promise<Engine> {
+async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce): Promise<DatabaseEngine> {
   const { clock, connections, statementTimeoutMs, poolSize } = options;
   const lease = await leaseConnections(url, options, warn);
 
@@ -68,13 +72,13 @@ async function leaseConnections(
   url: string,
   options: PostgresOptions,
   warn: WarnOnce,
-): Promise<ConnectionsLease<Connections>> {
+): Promise<ConnectionsLease<PostgresConnections>> {
   if (options.connections === undefined) {
     const value = await connect(url, options, warn);
     return { value, release: () => value.close() };
   }
 
-  const forAll: ClusterOptions = {
+  const forAll: PostgresHostGroupOptions = {
     ...options,
     statementTimeoutMs: limits.statementTimeoutMs,
     poolSize: limits.sharedConnectionsMax,
@@ -85,7 +89,7 @@ async function leaseConnections(
 }
 
 /** Returns the schema that the service has apart from its URL, if any. */
-async function schemaOf(url: string, engine: Engine, options: PostgresOptions, warn: WarnOnce) {
+async function schemaOf(url: string, engine: DatabaseEngine, options: PostgresOptions, warn: WarnOnce) {
   const { service, connections } = options;
   const namesSchema = /[?&]schema=[^&#]/.test(url);
   if (service === undefined || namesSchema) return undefined;
@@ -95,9 +99,13 @@ async function schemaOf(url: string, engine: Engine, options: PostgresOptions, w
   return createServiceSchema(engine, { ...options, service }, warn);
 }
 
-async function connect(url: string, options: ClusterOptions, warn: WarnOnce): Promise<Connections> {
+async function connect(
+  url: string,
+  options: PostgresHostGroupOptions,
+  warn: WarnOnce,
+): Promise<PostgresConnections> {
   const holders = new Set<PermitHolder>();
-  const cluster = new Cluster(url, { ...options, holders });
+  const cluster = new PostgresHostGroup(url, { ...options, holders });
   for (const name of cluster.servers[0]?.settings.ignored ?? []) {
     const effect = effects.get(name) ?? 'has no effect';
     warn(`In DATABASE_URL, ${name} is not supported as given, and ${effect}.`);
@@ -116,7 +124,7 @@ async function connect(url: string, options: ClusterOptions, warn: WarnOnce): Pr
     signals.close();
     return cluster.close();
   };
-  return { cluster, replicas: new Replicas(cluster, options.clock), signals, holders, close };
+  return { cluster, replicas: new ReadReplicaSelector(cluster, options.clock), signals, holders, close };
 }
 
 /**

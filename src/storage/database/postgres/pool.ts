@@ -4,10 +4,10 @@ import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import { type PermitHolder, Semaphore } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
-import { parserOf } from './columns.ts';
+import { parserForTypeOid } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
 import { noScope, type ServiceScope } from './scope.ts';
-import { demandsTls, explainTls, lacksTls, type UrlSettings } from './url.ts';
+import { demandsTls, explainTlsError, lacksTls, type UrlSettings } from './url.ts';
 
 export interface PoolOptions {
   readonly clock: Clock;
@@ -57,7 +57,7 @@ export class ConnectionPool {
       pipeline: true,
       max: poolSize + reserve,
       connectionTimeoutMillis: url.connectTimeoutMs || limits.connectTimeoutMs,
-      types: { getTypeParser: parserOf },
+      types: { getTypeParser: parserForTypeOid },
       onConnect: async (client) => {
         const timeoutMs = statementTimeoutMs + limits.responseGraceMs;
         const connection = new PostgresConnection(client, clock, timeoutMs);
@@ -118,7 +118,7 @@ export class ConnectionPool {
       // hand out such URLs.
       if (isTlsOpen && demandsTls(error)) this.#pool.options.ssl = { rejectUnauthorized: false };
       else if (plaintextString && lacksTls(error)) this.#pool.options.connectionString = plaintextString;
-      else throw explainTls(error);
+      else throw explainTlsError(error);
       return this.#pool.connect();
     }
   }

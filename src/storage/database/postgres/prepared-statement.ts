@@ -1,6 +1,6 @@
 import pg from 'pg';
-import { isOwnStatement, mapSql } from '../sql-text.ts';
-import type { Columns } from './columns.ts';
+import { mapSql, usesPlatformTables } from '../sql-text.ts';
+import type { RowConverter } from './columns.ts';
 
 const { BOOL, INT2, INT4, INT8, TEXT, VARCHAR, UUID } = pg.types.builtins;
 
@@ -23,7 +23,7 @@ export class PreparedStatement {
   readonly name: string;
   readonly text: string;
   /** The columns of the result. They are set once the statement has succeeded, and so exists. */
-  columns: Columns | undefined;
+  columns: RowConverter | undefined;
   /** The types that the server has inferred for the parameters. */
   parameterTypes: readonly number[] = [];
   readonly #isOwn: boolean;
@@ -32,7 +32,7 @@ export class PreparedStatement {
   constructor(name: string, text: string) {
     this.name = name;
     this.text = text;
-    this.#isOwn = isOwnStatement(text);
+    this.#isOwn = usesPlatformTables(text);
     mapSql(text, String, (quoted) => {
       this.#hasTimeLiteral ||= /^[eE]?['$].*(\d|now|today|tomorrow|yesterday)/is.test(quoted);
       return quoted;

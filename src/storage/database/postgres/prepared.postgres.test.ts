@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openDatabase, sql } from '../index.ts';
 import { limits } from '../limits.ts';
-import { add, host, noteTextsOf, openNotes, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { add, host, noteTextsOf, openNotes, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
 
 /** A database with one connection, and another instance that changes its schema. */
@@ -9,7 +9,7 @@ async function instances(options = {}) {
   const { place } = await removeAfterTest(newPostgres());
   const db = await openNotes(place, { poolSize: 1, host: stoppedHost(), ...options });
   const other = await openNotes(place);
-  return { place, db, change: (text) => rowsOf(other, text) };
+  return { place, db, change: (text) => selectRows(other, text) };
 }
 
 /** A host whose clock stands still until `time.ms` is changed, so that load on the machine has no effect. */
@@ -23,7 +23,7 @@ function stoppedHost(time = { ms: 0 }) {
 }
 
 const preparedIn = async (db) =>
-  (await rowsOf(db, 'SELECT statement FROM pg_prepared_statements')).map(({ statement }) => statement);
+  (await selectRows(db, 'SELECT statement FROM pg_prepared_statements')).map(({ statement }) => statement);
 
 const textsSql = 'select "text" from "notes" order by "id"';
 
@@ -31,20 +31,20 @@ it('a repeated statement is prepared once, and again when it has expired', async
   const time = { ms: 0 };
   const { db } = await instances({ host: stoppedHost(time) });
   const runs = () =>
-    rowsOf(
+    selectRows(
       db,
       `SELECT generic_plans + custom_plans AS runs FROM pg_prepared_statements
         WHERE statement = '${textsSql}'`,
     );
   await noteTextsOf(db);
-  const [{ name }] = await rowsOf(
+  const [{ name }] = await selectRows(
     db,
     `SELECT name FROM pg_prepared_statements WHERE statement = '${textsSql}'`,
   );
   time.ms += limits.preparedMs;
   await noteTextsOf(db);
   await noteTextsOf(db);
-  expect(await rowsOf(db, `SELECT 1 FROM pg_prepared_statements WHERE name = '${name}'`)).toEqual([]);
+  expect(await selectRows(db, `SELECT 1 FROM pg_prepared_statements WHERE name = '${name}'`)).toEqual([]);
   const [only, ...others] = await runs();
   expect([only, others]).toEqual([{ runs: 2 }, []]);
 });
@@ -52,7 +52,7 @@ it('a repeated statement is prepared once, and again when it has expired', async
 it('the server holds a bounded number of prepared statements', async () => {
   const { db } = await instances();
   for (let n = 0; n < 2.5 * limits.preparedMax; n++)
-    expect(await rowsOf(db, `SELECT ${n} AS n`)).toEqual([{ n }]);
+    expect(await selectRows(db, `SELECT ${n} AS n`)).toEqual([{ n }]);
   expect((await preparedIn(db)).length).toBeLessThanOrEqual(limits.preparedMax);
 });
 
@@ -87,7 +87,7 @@ it('a write is stored once after its prepared statement has become outdated', as
   await insert('a');
   await change('ALTER TABLE notes ADD COLUMN title TEXT');
   expect(await insert('b')).toMatchObject({ text: 'b', title: null });
-  await rowsOf(db, 'DEALLOCATE ALL');
+  await selectRows(db, 'DEALLOCATE ALL');
   await insert('c');
   expect(await noteTextsOf(db)).toEqual(['a', 'b', 'c']);
 });
@@ -119,15 +119,15 @@ it('a statement with exact parameters is executed by name', async () => {
   for (const text of ['a', 'b', 'c']) await db.insertInto('notes').values({ text, count: 2 }).execute();
   const runs = `SELECT generic_plans + custom_plans AS runs FROM pg_prepared_statements
     WHERE statement LIKE 'insert into "notes"%'`;
-  expect(await rowsOf(db, runs)).toEqual([{ runs: 3 }]);
+  expect(await selectRows(db, runs)).toEqual([{ runs: 3 }]);
 });
 
 it('a time literal follows the time zone of its transaction', async () => {
   const { db } = await instances();
   const midnightIn = (zone) =>
     db.transaction().execute(async (tx) => {
-      await rowsOf(tx, `SET LOCAL TIME ZONE '${zone}'`);
-      return (await rowsOf(tx, "SELECT '2020-01-01 00:00'::timestamptz AS at"))[0].at;
+      await selectRows(tx, `SET LOCAL TIME ZONE '${zone}'`);
+      return (await selectRows(tx, "SELECT '2020-01-01 00:00'::timestamptz AS at"))[0].at;
     });
   expect((await midnightIn('UTC')) - (await midnightIn('Asia/Tokyo'))).toBe(9 * 3_600_000);
 });
@@ -150,8 +150,8 @@ it('a read that blocks does not hold up other executions of its statement', asyn
   const read = (lock) => sql`SELECT pg_advisory_xact_lock(${lock}::int), ${lock}::int AS lock`.execute(db);
   await read(0);
   const { blocked } = await locker.transaction().execute(async (tx) => {
-    await rowsOf(tx, 'SET LOCAL idle_in_transaction_session_timeout = 0');
-    await rowsOf(tx, 'SELECT pg_advisory_xact_lock(1)');
+    await selectRows(tx, 'SET LOCAL idle_in_transaction_session_timeout = 0');
+    await selectRows(tx, 'SELECT pg_advisory_xact_lock(1)');
     const [first, ...others] = [1, 2, 3].map(read);
     expect((await Promise.all(others)).map(({ rows }) => rows[0].lock)).toEqual([2, 3]);
     return { blocked: first };
@@ -174,7 +174,7 @@ it('a prepared statement reports its own errors', async () => {
 
 it("the literal 'now' is evaluated each time", async () => {
   const { db } = await instances();
-  const now = () => rowsOf(db, "SELECT 'now'::timestamptz::text AS now");
+  const now = () => selectRows(db, "SELECT 'now'::timestamptz::text AS now");
   expect(await now()).not.toEqual(await now());
 });
 

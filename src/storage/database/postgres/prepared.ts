@@ -1,6 +1,6 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
-import { operationOf } from '../operation.ts';
+import { classifyStatement } from '../operation.ts';
 import { PreparedStatement } from './prepared-statement.ts';
 
 /**
@@ -27,7 +27,7 @@ export class PreparedStatements {
 
   /** Returns undefined if the statement is unsuitable. */
   add(text: string): PreparedStatement | undefined {
-    const { name, kind } = operationOf(text);
+    const { name, kind } = classifyStatement(text);
     const isUtilityStatement = kind === 'other' && name !== 'BEGIN';
     if (isUtilityStatement || text.length > limits.preparedLengthMax / 10) return undefined;
     const prepared = new PreparedStatement(`${this.#prefix}_${this.#count++}`, text);

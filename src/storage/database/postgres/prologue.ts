@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Result, Statement } from '../engine.ts';
+import type { SqlStatement, StatementResult } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
-import { operationOf } from '../operation.ts';
-import { outlineOf } from '../sql-text.ts';
+import { classifyStatement } from '../operation.ts';
+import { sqlOutlineOf } from '../sql-text.ts';
 
-type Send = (statement: Statement) => Promise<Result>;
+type Send = (statement: SqlStatement) => Promise<StatementResult>;
 
 /** PostgreSQL takes no snapshot for these statements. */
 const withoutSnapshot = /^(lock|set|reset|show) /;
@@ -12,8 +12,8 @@ const savepointCommands: ReadonlySet<string> = new Set(['SAVEPOINT', 'RELEASE', 
 const changesIsolation = /^set (local )?transaction/;
 
 /** A rollback to a savepoint undoes this setting together with the statements that were sent before it. */
-const setMarker: Statement = { sql: "SET LOCAL holdfast.prologue = 'repeated'", parameters: [] };
-const findMarker: Statement = {
+const setMarker: SqlStatement = { sql: "SET LOCAL holdfast.prologue = 'repeated'", parameters: [] };
+const findMarker: SqlStatement = {
   sql: "SELECT 1 AS found WHERE current_setting('holdfast.prologue', true) = 'repeated'",
   parameters: [],
 };
@@ -28,8 +28,8 @@ const findMarker: Statement = {
  * handler, they are repeated once more after a rollback to it.
  */
 export class TransactionPrologue {
-  readonly #ofHandler: Statement[] = [];
-  readonly #ofPlatform: { readonly statement: Statement; readonly result: Result }[] = [];
+  readonly #ofHandler: SqlStatement[] = [];
+  readonly #ofPlatform: { readonly statement: SqlStatement; readonly result: StatementResult }[] = [];
   readonly #isExclusive: boolean;
   #isOver = false;
   #hasSavepoint = false;
@@ -44,24 +44,26 @@ export class TransactionPrologue {
    * Whether the handler's statement must run before the platform's earlier queries, so that the transaction
    * has to start over.
    */
-  mustGoFirst({ sql }: Statement): boolean {
+  mustGoFirst({ sql }: SqlStatement): boolean {
     const hasSnapshot = this.#isExclusive || this.#ofPlatform.length > 0;
-    if (this.#isOver || !hasSnapshot || operationOf(sql).kind !== 'other') return false;
+    if (this.#isOver || !hasSnapshot || classifyStatement(sql).kind !== 'other') return false;
 
     // The handler's change of isolation level cannot go first once the platform has read, because those
     // results are valid only under the platform's level.
-    const hasRead = this.#ofPlatform.some(({ statement }) => operationOf(statement.sql).kind === 'read');
-    const outline = outlineOf(sql);
+    const hasRead = this.#ofPlatform.some(
+      ({ statement }) => classifyStatement(statement.sql).kind === 'read',
+    );
+    const outline = sqlOutlineOf(sql);
     return (
       outline.startsWith('lock ') || (changesIsolation.test(outline) && !hasRead && !this.#hasSavepoint)
     );
   }
 
-  record(statement: Statement, result: Result): void {
+  record(statement: SqlStatement, result: StatementResult): void {
     if (this.#isOver) return;
 
     const { sql, bookkeeping } = statement;
-    const { name, kind } = operationOf(sql);
+    const { name, kind } = classifyStatement(sql);
     if (bookkeeping !== undefined) {
       // What the handler publishes or enqueues inside a savepoint must roll back with it.
       if (this.#hasSavepoint) this.#isOver = true;
@@ -70,7 +72,7 @@ export class TransactionPrologue {
       // The exclusive lock must not move into a savepoint, whose rollback would release it.
       this.#hasSavepoint = true;
       this.#ofHandler.push(statement);
-    } else if (kind === 'other' && withoutSnapshot.test(outlineOf(sql))) {
+    } else if (kind === 'other' && withoutSnapshot.test(sqlOutlineOf(sql))) {
       this.#ofHandler.push(statement);
     } else {
       this.#isOver = true;
@@ -97,8 +99,8 @@ export class TransactionPrologue {
     if (this.#isPlatformInSavepoint) await send(setMarker);
   }
 
-  mayUndoPlatform({ sql }: Statement): boolean {
-    return this.#isPlatformInSavepoint && operationOf(sql).name === 'ROLLBACK';
+  mayUndoPlatform({ sql }: SqlStatement): boolean {
+    return this.#isPlatformInSavepoint && classifyStatement(sql).name === 'ROLLBACK';
   }
 
   async repeatPlatformIfUndone(send: Send): Promise<void> {

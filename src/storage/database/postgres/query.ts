@@ -1,6 +1,6 @@
 import pg from 'pg';
-import type { Statement } from '../engine.ts';
-import { Columns } from './columns.ts';
+import type { SqlStatement } from '../engine.ts';
+import { RowConverter } from './columns.ts';
 import type { PreparedStatements } from './prepared.ts';
 import type { PreparedStatement } from './prepared-statement.ts';
 
@@ -10,7 +10,7 @@ const { prepareValue } = (pg as unknown as { utils: { prepareValue(value: unknow
 
 /** The commands that precede a statement, such as BEGIN, and how far the server has got with them. */
 export interface QueryPreamble {
-  readonly commands: readonly (string | Statement)[];
+  readonly commands: readonly (string | SqlStatement)[];
   completed: number;
   /** The value that one of the commands selected. */
   value?: string | undefined;
@@ -26,7 +26,7 @@ export interface QueryOptions {
 const noPreamble: QueryPreamble = { commands: [], completed: 0 };
 const noValues: string[] = [];
 
-const valuesOf = (command: string | Statement): string[] =>
+const valuesOf = (command: string | SqlStatement): string[] =>
   typeof command === 'string' ? noValues : command.parameters.map((value) => prepareValue(value));
 
 /**
@@ -36,12 +36,12 @@ const valuesOf = (command: string | Statement): string[] =>
  */
 export class StatementQuery extends Query {
   readonly received: unknown[] = [];
-  columns = Columns.none;
+  columns = RowConverter.none;
   /** The command tag, such as `INSERT 0 1`. */
   tag = '';
   /** Set if a value cannot be converted. */
   rowError: unknown;
-  readonly #statement: Statement;
+  readonly #statement: SqlStatement;
   readonly #values: string[];
   readonly #preamble: QueryPreamble;
   readonly #preambleValues: readonly string[][];
@@ -51,7 +51,7 @@ export class StatementQuery extends Query {
   #own: PreparedStatement | undefined;
 
   /** Throws if a parameter cannot be converted. */
-  constructor(statement: Statement, preamble = noPreamble, statements?: PreparedStatements) {
+  constructor(statement: SqlStatement, preamble = noPreamble, statements?: PreparedStatements) {
     super(statement.sql);
     // Without parameters `pg` would use the simple protocol, which accepts several statements.
     this.queryMode = 'extended';
@@ -89,7 +89,7 @@ export class StatementQuery extends Query {
 
   succeeded(): void {
     for (const prepared of this.#parsed)
-      prepared.columns = prepared === this.#own ? this.columns : Columns.none;
+      prepared.columns = prepared === this.#own ? this.columns : RowConverter.none;
   }
 
   /**
@@ -106,7 +106,7 @@ export class StatementQuery extends Query {
   }
 
   handleRowDescription({ fields }: { readonly fields: readonly pg.FieldDef[] }): void {
-    this.columns = new Columns(fields, this.#statement.rawRows);
+    this.columns = new RowConverter(fields, this.#statement.rawRows);
   }
 
   handleDataRow({ fields }: { readonly fields: readonly string[] }): void {

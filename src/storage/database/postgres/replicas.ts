@@ -1,6 +1,6 @@
 import { after, type Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
-import type { Cluster } from './cluster.ts';
+import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { WalPosition } from './core/positions.ts';
 import type { Server } from './server.ts';
@@ -20,8 +20,8 @@ interface Skipped {
 const replayedSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() - '0/0' END AS lsn`;
 
 /** Chooses, round-robin, a replica that has replayed everything that a read must see. */
-export class Replicas {
-  readonly #cluster: Cluster;
+export class ReadReplicaSelector {
+  readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #skipped = new Map<Server, Skipped>();
   #turn = 0;
@@ -29,7 +29,7 @@ export class Replicas {
   /** A request for the position that has not been sent yet. */
   #next: Promise<WalPosition> | undefined;
 
-  constructor(cluster: Cluster, clock: Clock) {
+  constructor(cluster: PostgresHostGroup, clock: Clock) {
     this.#cluster = cluster;
     this.#clock = clock;
   }

@@ -1,8 +1,8 @@
-import type { Statement } from '../engine.ts';
-import { outlineOf } from '../sql-text.ts';
+import type { SqlStatement } from '../engine.ts';
+import { sqlOutlineOf } from '../sql-text.ts';
 
 /** Only a volatile function may write. Of PostgreSQL's own, few have an effect that must not be repeated. */
-export const writingRoutines: Statement = {
+export const writingRoutines: SqlStatement = {
   sql: `WITH RECURSIVE writers (catalog, id, name) AS (
       SELECT 'pg_proc'::regclass, oid, proname FROM pg_proc
         WHERE provolatile = 'v' AND prorettype <> 'trigger'::regtype
@@ -23,7 +23,7 @@ export interface WritingRoutine {
 
 /** Whether a query uses one of the routines, and so may have an effect. */
 export function usesWritingRoutine(sql: string, routines: readonly WritingRoutine[]): boolean {
-  const outline = outlineOf(sql).replaceAll(/[$\P{ASCII}]/gu, '_');
+  const outline = sqlOutlineOf(sql).replaceAll(/[$\P{ASCII}]/gu, '_');
   const words = new Set(outline.match(/\w+/g));
   const calls = new Set(outline.match(/\b\w+(?= ?\()/g));
 

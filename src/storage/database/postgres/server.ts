@@ -1,14 +1,14 @@
 import type { Clock } from '../../../foundation/host/index.ts';
-import type { Result, Statement } from '../engine.ts';
+import type { SqlStatement, StatementResult } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { ServerAddress } from '../place.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { WalPosition } from './core/positions.ts';
-import { failureOf, isOutdated } from './errors.ts';
+import { classifyPostgresError, isStatementOutdated } from './errors.ts';
 import { type AcquireOptions, ConnectionPool, type PoolOptions } from './pool.ts';
 import type { QueryOptions } from './query.ts';
-import { settingsOf, type UrlSettings } from './url.ts';
+import { parseUrlSettings, type UrlSettings } from './url.ts';
 
 /** The result of a health check. */
 export interface ServerHealth {
@@ -17,7 +17,7 @@ export interface ServerHealth {
   readonly timelineId: number;
   /** The WAL position that a primary has flushed, or a standby has replayed. */
   readonly position: WalPosition;
-  /** See `epochSql`. */
+  /** See `transactionEpochSql`. */
   readonly epoch: string;
 }
 
@@ -37,7 +37,8 @@ const standbyTimelineSql = `GREATEST((SELECT received_tli FROM pg_stat_wal_recei
  * Identifies a period in which no transaction id is reused. A failover ends one, and so does crash recovery,
  * which keeps the timeline but resets the statistics.
  */
-export const epochSql = `concat_ws(' ', CASE WHEN NOT pg_is_in_recovery() THEN ${primaryTimelineSql} END,
+export const transactionEpochSql = `concat_ws(' ',
+  CASE WHEN NOT pg_is_in_recovery() THEN ${primaryTimelineSql} END,
   extract(epoch FROM pg_postmaster_start_time()),
   extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()))`;
 
@@ -46,7 +47,7 @@ const healthSql = `SELECT
     ELSE 'writable' END AS mode,
   CASE WHEN standby THEN pg_last_wal_replay_lsn() - '0/0' ELSE ${primaryLsnSql} END AS lsn,
   CASE WHEN standby THEN ${standbyTimelineSql} ELSE ${primaryTimelineSql} END AS timeline_id,
-  (pg_control_system()).system_identifier::text AS system_id, ${epochSql} AS epoch
+  (pg_control_system()).system_identifier::text AS system_id, ${transactionEpochSql} AS epoch
   FROM pg_is_in_recovery() AS standby`;
 
 const positionSql = `SELECT ${primaryLsnSql} AS lsn, ${primaryTimelineSql} AS timeline_id`;
@@ -76,7 +77,7 @@ export class Server {
     this.name = name;
     this.#clock = options.clock;
     this.#options = options;
-    this.settings = settingsOf(url, options.ignoresSchema);
+    this.settings = parseUrlSettings(url, options.ignoresSchema);
     const { poolSize = options.poolSize } = this.settings;
     this.#pool = new ConnectionPool(this.settings, { ...options, poolSize });
     this.#control = new ConnectionPool(this.settings, { ...options, poolSize: 1, holders: undefined });
@@ -143,9 +144,9 @@ export class Server {
   /** Runs a statement, and rejects with the error of `pg`. */
   async query(
     connection: PostgresConnection,
-    statement: Statement,
+    statement: SqlStatement,
     options?: QueryOptions,
-  ): Promise<Result> {
+  ): Promise<StatementResult> {
     const isPaused = this.#clock.nowMs() < this.#unpreparedUntilMs;
     const own = isPaused ? { ...options, isRetried: false } : options;
     const { received: rows, columns, tag } = await connection.query(statement, own);
@@ -158,10 +159,10 @@ export class Server {
 
   /** Converts an error of `pg`, for an operation that is known to have had no effect. */
   translate(error: unknown, { isWrite }: { readonly isWrite: boolean }): unknown {
-    const failure = failureOf(error);
+    const failure = classifyPostgresError(error);
     const isRefusedWriteInRead = failure === 'read-only' && !isWrite;
     if (failure === 'statement' || isRefusedWriteInRead) return error;
-    if (isOutdated(error)) this.#pausePreparing();
+    if (isStatementOutdated(error)) this.#pausePreparing();
     // Reconnect, so that the next health check sees the read-only setting that a new session gets.
     if (failure === 'read-only') this.#control.reset();
     return new DatabaseUnavailable(error, {

@@ -2,10 +2,10 @@
  * Under `holdfast serve` the services share one database, in which each new one gets a schema. A marker table
  * tells such a schema from any other of the same name, so that every command finds it without a setting.
  */
-import type { Engine, Session } from '../engine.ts';
+import type { DatabaseEngine, TransactionSession } from '../engine.ts';
 import { historyTableSql } from '../migrations/history.ts';
 import { quoteIdentifier } from '../sql-text.ts';
-import { isOwnerOf, type ServiceTableOwner } from './ignored-schema.ts';
+import { mayOwnServiceTables, type ServiceTableOwner } from './ignored-schema.ts';
 import type { ScopeOptions } from './scope.ts';
 
 type Schema = ScopeOptions['schema'];
@@ -22,12 +22,12 @@ function namesFor(service: string): [string, string] {
 }
 
 const queryOn =
-  (send: Session['query']): Query =>
+  (send: TransactionSession['query']): Query =>
   async (sql, ...parameters) =>
     (await send({ sql, parameters })).rows as Record<string, unknown>[];
 
 /** Returns the schema that `holdfast serve` has created for the service, if any. */
-export function findServiceSchema(engine: Engine, service: string): Promise<Schema> {
+export function findServiceSchema(engine: DatabaseEngine, service: string): Promise<Schema> {
   const query = queryOn((statement) => engine.read(statement));
   return find(query, service);
 }
@@ -47,7 +47,7 @@ async function find(query: Query, service: string): Promise<Schema> {
  * it has data there, or because the user may not create schemas.
  */
 export async function createServiceSchema(
-  engine: Engine,
+  engine: DatabaseEngine,
   tenant: ServiceTableOwner & { readonly service: string },
   warn: (text: string) => void,
 ): Promise<Schema> {
@@ -116,7 +116,7 @@ async function hasDataInDefaultSchema(
   for (const { name } of tables) {
     if (name === 'schema_versions') {
       const owners = await query('SELECT service FROM schema_versions');
-      if (owners.some(({ service }) => isOwnerOf(tenant, String(service)))) return true;
+      if (owners.some(({ service }) => mayOwnServiceTables(tenant, String(service)))) return true;
     } else {
       // Check the platform's tables too, because a service without earlier migrations may already have jobs,
       // events or keys there.

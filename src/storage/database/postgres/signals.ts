@@ -1,8 +1,8 @@
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { ignore } from '../../../foundation/std/index.ts';
-import type { Signals } from '../engine.ts';
+import type { InstanceWakeSignals } from '../engine.ts';
 import { limits } from '../limits.ts';
-import type { Cluster } from './cluster.ts';
+import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 
 const channel = 'holdfast';
@@ -11,8 +11,8 @@ const channel = 'holdfast';
  * Signals by LISTEN and NOTIFY, on the connection of the primary's health checks. NOTIFY is never part of a
  * transaction that writes, because it holds a server-wide lock until the commit is flushed.
  */
-export class PostgresSignals implements Signals {
-  readonly #cluster: Cluster;
+export class PostgresSignals implements InstanceWakeSignals {
+  readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #receivers = new Map<string, () => void>();
   readonly #unsent = new Set<string>();
@@ -22,7 +22,7 @@ export class PostgresSignals implements Signals {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(cluster: Cluster, clock: Clock) {
+  constructor(cluster: PostgresHostGroup, clock: Clock) {
     this.#cluster = cluster;
     this.#clock = clock;
   }

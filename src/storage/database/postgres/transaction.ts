@@ -1,13 +1,13 @@
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { ignore } from '../../../foundation/std/index.ts';
-import type { BeginOptions, Result, Session, Statement } from '../engine.ts';
-import { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
+import type { BeginOptions, SqlStatement, StatementResult, TransactionSession } from '../engine.ts';
+import { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { operationOf } from '../operation.ts';
-import { outlineOf } from '../sql-text.ts';
-import type { Cluster } from './cluster.ts';
+import { classifyStatement } from '../operation.ts';
+import { sqlOutlineOf } from '../sql-text.ts';
+import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
-import { failureOf } from './errors.ts';
+import { classifyPostgresError } from './errors.ts';
 import { resolveLostCommit } from './lost-commit.ts';
 import { TransactionPrologue } from './prologue.ts';
 import type { QueryPreamble } from './query.ts';
@@ -21,11 +21,11 @@ const exclusiveLock = 4_023_985_117n;
 /** The advisory lock of migrations. A non-transactional migration holds it without blocking other work. */
 const migrationLock = 4_023_985_118n;
 
-export async function begin(
+export async function beginPostgresTransaction(
   given: Pick<Parts, 'cluster' | 'clock' | 'scope'>,
   options: BeginOptions,
   reserved?: ReservedConnection,
-): Promise<Session> {
+): Promise<TransactionSession> {
   const { cluster, scope } = given;
   const server = reserved?.server ?? cluster.primary(options.accessMode === 'read only' ? 'read' : 'write');
   const epoch = server.health?.epoch;
@@ -80,10 +80,10 @@ function lockSql(kind: BeginOptions['kind'], scope: ServiceScope): string {
 }
 
 /** An empty statement, sent only so that the deferred statements go with it. */
-const carrier: Statement = { sql: 'SELECT', parameters: [], bookkeeping: 'ordinary' };
+const carrier: SqlStatement = { sql: 'SELECT', parameters: [], bookkeeping: 'ordinary' };
 
 interface Parts {
-  readonly cluster: Cluster;
+  readonly cluster: PostgresHostGroup;
   readonly clock: Clock;
   readonly scope: ServiceScope;
   readonly server: Server;
@@ -92,7 +92,7 @@ interface Parts {
   readonly epoch: string | undefined;
 }
 
-class PostgresTransaction implements Session {
+class PostgresTransaction implements TransactionSession {
   readonly #parts: Parts;
   readonly #options: BeginOptions;
   readonly #isWrite: boolean;
@@ -106,7 +106,7 @@ class PostgresTransaction implements Session {
   #fatalError: unknown;
   /** The id by which a lost commit is resolved. A read-only transaction has none. */
   #id: string | undefined;
-  #deferred: Statement[] = [];
+  #deferred: SqlStatement[] = [];
   #deferredTimer: Timer | undefined;
   #hasPlatformSettings = false;
   #hasHandlerStatements = false;
@@ -126,7 +126,7 @@ class PostgresTransaction implements Session {
     await this.#selectId(sql).catch((error: unknown) => this.#abandon(beginError(error)));
   }
 
-  query(statement: Statement): Promise<Result> {
+  query(statement: SqlStatement): Promise<StatementResult> {
     return this.#inTurn(() => this.#query(statement));
   }
 
@@ -171,7 +171,7 @@ class PostgresTransaction implements Session {
     return result;
   }
 
-  async #query(statement: Statement): Promise<Result> {
+  async #query(statement: SqlStatement): Promise<StatementResult> {
     const prologue = this.#prologue;
     try {
       if (this.#fatalError !== undefined) throw this.#fatalError;
@@ -188,17 +188,17 @@ class PostgresTransaction implements Session {
       }
       return result;
     } catch (error) {
-      const failure = failureOf(error);
+      const failure = classifyPostgresError(error);
       this.#isBroken ||= failure === 'connection' || failure === 'read-only';
       throw this.#parts.server.translate(error, { isWrite: this.#isWrite });
     }
   }
 
   /** An extension exists once in a database, so it goes where every service finds it. */
-  async #migrate(statement: Statement): Promise<Result> {
+  async #migrate(statement: SqlStatement): Promise<StatementResult> {
     const { connection, scope } = this.#parts;
     const { leaveSchemaSql, settings } = scope;
-    if (leaveSchemaSql === undefined || !outlineOf(statement.sql).startsWith('create extension ')) {
+    if (leaveSchemaSql === undefined || !sqlOutlineOf(statement.sql).startsWith('create extension ')) {
       return this.#send(statement);
     }
 
@@ -208,7 +208,7 @@ class PostgresTransaction implements Session {
     return result;
   }
 
-  async #send(statement: Statement): Promise<Result> {
+  async #send(statement: SqlStatement): Promise<StatementResult> {
     const { server, connection } = this.#parts;
     if (statement.bookkeeping === 'deferred') return this.#defer(statement);
 
@@ -228,7 +228,7 @@ class PostgresTransaction implements Session {
     }
   }
 
-  #defer(statement: Statement): Result {
+  #defer(statement: SqlStatement): StatementResult {
     const { clock, server } = this.#parts;
     this.#deferred.push(statement);
     this.#deferredTimer ??= clock.setTimer(
@@ -238,7 +238,7 @@ class PostgresTransaction implements Session {
     return { rows: [], server: server.name };
   }
 
-  #takeDeferred(): readonly Statement[] {
+  #takeDeferred(): readonly SqlStatement[] {
     this.#deferredTimer?.cancel();
     this.#deferredTimer = undefined;
     return this.#deferred.splice(0);
@@ -252,11 +252,11 @@ class PostgresTransaction implements Session {
     });
   }
 
-  #commandsBefore({ sql, bookkeeping }: Statement): (string | Statement)[] {
+  #commandsBefore({ sql, bookkeeping }: SqlStatement): (string | SqlStatement)[] {
     const { connection, scope } = this.#parts;
-    const { name, kind } = operationOf(sql);
+    const { name, kind } = classifyStatement(sql);
     const deferred = this.#takeDeferred();
-    const commands: (string | Statement)[] = this.#hasBegun ? [] : beginCommands(this.#options, scope);
+    const commands: (string | SqlStatement)[] = this.#hasBegun ? [] : beginCommands(this.#options, scope);
 
     // Selecting the transaction id takes the snapshot, so it is postponed until a statement takes one anyway.
     const takesSnapshot = kind !== 'other' || deferred.length > 0;
@@ -273,10 +273,10 @@ class PostgresTransaction implements Session {
     return commands;
   }
 
-  async #startOverWith(statement: Statement, prologue: TransactionPrologue): Promise<Result> {
+  async #startOverWith(statement: SqlStatement, prologue: TransactionPrologue): Promise<StatementResult> {
     const { connection, scope } = this.#parts;
     const isExclusive = this.#options.kind === 'exclusive';
-    const send = (repeated: Statement): Promise<Result> => this.#send(repeated);
+    const send = (repeated: SqlStatement): Promise<StatementResult> => this.#send(repeated);
     this.#id = undefined;
     this.#hasPlatformSettings = false;
     // The deferred statements are dropped, because they are repeated below with the platform's other
@@ -311,7 +311,7 @@ class PostgresTransaction implements Session {
   /** Resolves if the transaction has committed nevertheless. */
   async #commitFailed(error: unknown): Promise<void> {
     const { server, connection } = this.#parts;
-    const failure = failureOf(error);
+    const failure = classifyPostgresError(error);
     const wasRolledBack = failure === 'conflict' || failure === 'statement';
     // After the failure of a command that precedes COMMIT, the transaction is still open.
     if (wasRolledBack && this.#fatalError !== undefined) await this.rollback();
@@ -324,7 +324,7 @@ class PostgresTransaction implements Session {
 
     const outcome = await resolveLostCommit({ ...this.#parts, id: this.#id });
     if (outcome === 'aborted') throw new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
-    if (outcome === 'unknown') throw new OutcomeUnknown(error);
+    if (outcome === 'unknown') throw new OutcomeUnknownError(error);
   }
 
   /** Closing the connection rolls the transaction back. */

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chownSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openWithMigrations, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres, PostgresCluster, startPgBouncer } from '../testing/postgres/index.ts';
 
 it('the tables are in the schema that the URL names, which is created if necessary', async () => {
@@ -11,7 +11,7 @@ it('the tables are in the schema that the URL names, which is created if necessa
   for (const schema of ['public', 'Staging']) {
     const db = await openWithMigrations({ url: `${url}?schema=${schema}&pool_timeout=1` }, list);
     await db.insertInto('notes').values({ body: schema }).execute();
-    expect(await rowsOf(db, `SELECT * FROM "${schema}".notes`)).toEqual([{ body: schema }]);
+    expect(await selectRows(db, `SELECT * FROM "${schema}".notes`)).toEqual([{ body: schema }]);
     expect(db.warnings).toEqual([expect.stringContaining('pool_timeout is not supported')]);
   }
 });
@@ -29,17 +29,17 @@ it.each([
 ])('the URL %j with the options %j pools %i connections', async (query, options, size) => {
   const { url } = (await removeAfterTest(newPostgres())).place;
   const db = await openWithMigrations({ url: url + query }, [], options);
-  await Promise.all(Array.from({ length: 12 }, () => rowsOf(db, 'SELECT pg_sleep(0.02)')));
+  await Promise.all(Array.from({ length: 12 }, () => selectRows(db, 'SELECT pg_sleep(0.02)')));
   const select = `SELECT count(*) FROM pg_stat_activity
     WHERE datname = current_database() AND backend_type = 'client backend'`;
-  expect(await rowsOf(db, select)).toEqual([{ count: size + 1 }]);
+  expect(await selectRows(db, select)).toEqual([{ count: size + 1 }]);
 });
 
 it('TLS is used where it is demanded, and a failed verification says what to add', async () => {
   const { primary } = await removeAfterTest(PostgresCluster.start({ replicas: 0 }));
   const open = (query) => openWithMigrations({ url: `${primary.url}?${query}` }, []);
   await expect(open('sslmode=require')).rejects.toThrow('set sslmode=disable');
-  expect(await rowsOf(await open('sslmode=prefer'), 'SHOW ssl')).toEqual([{ ssl: 'off' }]);
+  expect(await selectRows(await open('sslmode=prefer'), 'SHOW ssl')).toEqual([{ ssl: 'off' }]);
   const [key, certificate] = ['server.key', 'server.crt'].map((name) => join(primary.folder, name));
   const request = 'req -x509 -nodes -subj /CN=provider -newkey ec -pkeyopt ec_paramgen_curve:P-256'.split(
     ' ',
@@ -63,6 +63,6 @@ it('TLS is used where it is demanded, and a failed verification says what to add
     `sslrootcert=${certificate}&sslmode=verify-ca&uselibpqcompat=true`,
   ]) {
     const select = 'SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()';
-    expect(await rowsOf(await open(query), select)).toEqual([{ ssl: true }]);
+    expect(await selectRows(await open(query), select)).toEqual([{ ssl: true }]);
   }
 }, 40_000);

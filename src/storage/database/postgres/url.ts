@@ -42,7 +42,7 @@ const understood: Readonly<Record<string, RegExp>> = {
 };
 
 /** Interprets the parameters of libpq and Prisma. Throws `invalid_argument`, without showing the URL. */
-export function settingsOf(text: string, ignoresSchema = false): UrlSettings {
+export function parseUrlSettings(text: string, ignoresSchema = false): UrlSettings {
   const url = new URL(text);
   const given = new Map([...url.searchParams].filter(([, value]) => value !== ''));
   const isUnderstood = (name: string): boolean =>
@@ -114,7 +114,7 @@ export const demandsTls = (error: unknown): boolean =>
 export const lacksTls = (error: unknown): boolean => /does not support SSL/.test(describeError(error));
 
 /** Adds to a failure of TLS what to change in the URL. */
-export function explainTls(error: unknown): unknown {
+export function explainTlsError(error: unknown): unknown {
   const text = describeError(error);
   let advice: string | undefined;
   if (lacksTls(error)) advice = 'To connect without TLS, set sslmode=disable in DATABASE_URL';

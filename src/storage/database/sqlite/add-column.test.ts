@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { newSqlite } from '../testing/index.ts';
-import { openWithMigrations, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 
 const tables = [
   'CREATE TABLE "my notes" (id {id}, text TEXT, UNIQUE (text))',
@@ -25,12 +25,12 @@ it.each([
   await older.insertInto('my notes').values({ text: 'by the older release' }).execute();
   await newer.insertInto('my notes').values({ text: 'new' }).execute();
 
-  expect(await rowsOf(newer, 'SELECT added FROM "my notes"')).toEqual(
+  expect(await selectRows(newer, 'SELECT added FROM "my notes"')).toEqual(
     Array(3).fill({ added: expect.any(type) }),
   );
-  expect((await rowsOf(newer, 'PRAGMA table_info("my notes")')).at(-1).dflt_value).toMatch(fallback);
-  expect(await rowsOf(newer, 'PRAGMA integrity_check')).toEqual([{ integrity_check: 'ok' }]);
+  expect((await selectRows(newer, 'PRAGMA table_info("my notes")')).at(-1).dflt_value).toMatch(fallback);
+  expect(await selectRows(newer, 'PRAGMA integrity_check')).toEqual([{ integrity_check: 'ok' }]);
 
   await newer.updateTable('my notes').set({ text: 'edited' }).where('id', '=', 2).execute();
-  expect(await rowsOf(newer, 'SELECT note FROM edits')).toEqual([{ note: 2 }]);
+  expect(await selectRows(newer, 'SELECT note FROM edits')).toEqual([{ note: 2 }]);
 });

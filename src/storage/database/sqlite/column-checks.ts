@@ -1,6 +1,6 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { quoteIdentifier, quoteLiteral } from '../sql-text.ts';
-import { type Column, sqliteColumnsSql } from '../values/catalog.ts';
+import { type CatalogColumn, sqliteColumnsSql } from '../values/catalog.ts';
 import { placeholders } from '../values/types.ts';
 import type { WarnOnce } from '../warnings.ts';
 
@@ -25,7 +25,7 @@ const integerOf = (bits: number): Rule => [
 ];
 
 /** What PostgreSQL would enforce. Existing tables may hold such values, so they only cause a warning. */
-function ordinaryRule({ type, isGenerated }: Column): Rule | undefined {
+function ordinaryRule({ type, isGenerated }: CatalogColumn): Rule | undefined {
   if (isGenerated) return undefined;
   if (/^(integer|int|int4)$/.test(type)) return integerOf(32);
   if (/^(smallint|int2)$/.test(type)) return integerOf(16);
@@ -77,7 +77,7 @@ export class ColumnChecks {
   install(): void {
     this.remove();
     const version = this.#schemaVersion.all()[0]?.schema_version;
-    const columns = this.#native.prepare(sqliteColumnsSql).all() as unknown as Column[];
+    const columns = this.#native.prepare(sqliteColumnsSql).all() as unknown as CatalogColumn[];
     for (const [table, own] of Map.groupBy(columns, (column) => column.table)) {
       if (table === 'schema_versions') continue;
       for (const event of ['INSERT', 'UPDATE']) {
@@ -110,7 +110,7 @@ export class ColumnChecks {
   }
 }
 
-function* checksFor(column: Column, value: string, isChanged: string): Iterable<string> {
+function* checksFor(column: CatalogColumn, value: string, isChanged: string): Iterable<string> {
   const name = `${column.table}.${column.name}`;
   const warning = (text: string): string => `holdfast_warn(${quoteLiteral(text)})`;
   if (column.isKey && !column.isGenerated) {
@@ -127,7 +127,7 @@ function* checksFor(column: Column, value: string, isChanged: string): Iterable<
   yield `SELECT ${action} WHERE ${value} IS NOT NULL ${isChanged} AND NOT (${condition});`;
 }
 
-function checksOf(column: Column, event: string): readonly string[] {
+function checksOf(column: CatalogColumn, event: string): readonly string[] {
   const name = quoteIdentifier(column.name);
   return [
     ...checksFor(column, `NEW.${name}`, event === 'UPDATE' ? `AND NEW.${name} IS NOT OLD.${name}` : ''),

@@ -1,5 +1,5 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
-import type { Result, Statement } from '../engine.ts';
+import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
 import { convertColumn } from '../values/results.ts';
 import { sqliteDecoders } from '../values/types.ts';
@@ -23,7 +23,7 @@ export class SqliteConnection {
     this.native.exec('PRAGMA temp_store = MEMORY');
   }
 
-  query(statement: Statement): Omit<Result, 'server'> {
+  query(statement: SqlStatement): Omit<StatementResult, 'server'> {
     try {
       return this.#execute(statement);
     } catch (error) {
@@ -33,7 +33,7 @@ export class SqliteConnection {
     }
   }
 
-  #execute({ sql, parameters, rawRows }: Statement): Omit<Result, 'server'> {
+  #execute({ sql, parameters, rawRows }: SqlStatement): Omit<StatementResult, 'server'> {
     const { statement, returnsRows } = this.#prepared.get(sql) ?? this.#prepare(sql);
     const values = parameters as readonly SQLInputValue[];
     if (returnsRows && rawRows !== undefined) {
@@ -73,7 +73,7 @@ export class SqliteConnection {
 }
 
 /** The columns are read each time, because they change with the schema. */
-function decode(rows: unknown[], statement: StatementSync): Omit<Result, 'server'> {
+function decode(rows: unknown[], statement: StatementSync): Omit<StatementResult, 'server'> {
   if (rows.length === 0) return { rows };
   const computed: string[] = [];
   // Of columns with the same name, a row has the last.

@@ -3,13 +3,20 @@ import { open } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
-import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
-import { DatabaseUnavailable, ForeignKeysEnforced, OutcomeUnknown } from '../errors.ts';
+import type {
+  BeginOptions,
+  DatabaseEngine,
+  DatabaseServerState,
+  SqlStatement,
+  StatementResult,
+  TransactionSession,
+} from '../engine.ts';
+import { DatabaseUnavailable, ForeignKeysEnforcedError, OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { operationOf } from '../operation.ts';
-import { inMemory } from '../place.ts';
+import { classifyStatement } from '../operation.ts';
+import { inMemoryPath } from '../place.ts';
 import { Semaphore } from '../semaphore.ts';
-import { outlineOf } from '../sql-text.ts';
+import { sqlOutlineOf } from '../sql-text.ts';
 import type { WarnOnce } from '../warnings.ts';
 import { ColumnChecks } from './column-checks.ts';
 import { SqliteConnection } from './connection.ts';
@@ -17,8 +24,8 @@ import { TableRebuild } from './rebuild.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 
 /** Opens a file that all instances on this machine may share. */
-export async function openSqlite(file: string, clock: Clock, warn: WarnOnce): Promise<Engine> {
-  if (file !== inMemory) {
+export async function openSqlite(file: string, clock: Clock, warn: WarnOnce): Promise<DatabaseEngine> {
+  if (file !== inMemoryPath) {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     // The file may hold secrets, and SQLite gives its log the same mode. An existing file is not opened
     // here: closing a descriptor would drop the POSIX locks that this process holds on it.
@@ -44,7 +51,7 @@ const needsRebuild = /^(drop table |pragma foreign_keys ?[=(] ?(off|false|no|0|'
 
 const resultCode = (error: unknown): number => ((error as { errcode?: number }).errcode ?? 0) & 0xff;
 
-class SqliteEngine implements Engine {
+class SqliteEngine implements DatabaseEngine {
   readonly system = 'sqlite';
   readonly #file: string;
   readonly #name: string;
@@ -71,26 +78,26 @@ class SqliteEngine implements Engine {
     const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
     await this.#whenFree(() => this.#writer.native.exec(pragmas));
     this.#checks = await this.#whenFree(() => new ColumnChecks(this.#writer.native, warn));
-    if (this.#file === inMemory) return;
+    if (this.#file === inMemoryPath) return;
     const reader = new SqliteConnection(this.#file);
     this.#reader = reader;
     await this.#whenFree(() => reader.native.exec(pragmas));
     this.#log = new WriteAheadLog(reader.native, await open(`${this.#file}-wal`, 'r+'));
   }
 
-  read(statement: Statement): Promise<Result> {
+  read(statement: SqlStatement): Promise<StatementResult> {
     const reader = this.#reader;
     return reader === undefined ? this.run(statement) : this.#query(reader, statement);
   }
 
-  async run(statement: Statement): Promise<Result> {
+  async run(statement: SqlStatement): Promise<StatementResult> {
     await this.#takeLock(this.#clock.nowMs() + limits.busyMs);
     const result = await this.#whenFree(() => this.#write(statement)).finally(() => this.#lock.release());
     await this.#flushCommit();
     return result;
   }
 
-  async begin({ kind, accessMode, isUrgent }: BeginOptions): Promise<Session> {
+  async begin({ kind, accessMode, isUrgent }: BeginOptions): Promise<TransactionSession> {
     const writer = this.#writer;
     const isMigration = kind === 'migration' || kind === 'rebuild';
     const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
@@ -117,7 +124,7 @@ class SqliteEngine implements Engine {
     return this.#clock.nowMs() >= (this.#storageError?.untilMs ?? 0);
   }
 
-  servers(): readonly ServerState[] {
+  servers(): readonly DatabaseServerState[] {
     if (this.isReady()) return [{ name: this.#name, role: 'primary' }];
     return [{ name: this.#name, role: 'down', error: describeError(this.#storageError?.error) }];
   }
@@ -147,8 +154,8 @@ class SqliteEngine implements Engine {
     }
   }
 
-  #write(statement: Statement): Result {
-    const { name } = operationOf(statement.sql);
+  #write(statement: SqlStatement): StatementResult {
+    const { name } = classifyStatement(statement.sql);
     if (name === 'ALTER' || name === 'DROP') this.#checks?.remove();
     return { ...this.#writer.query(statement), server: this.#name };
   }
@@ -167,7 +174,7 @@ class SqliteEngine implements Engine {
   }
 
   /** The caller holds the write lock and has begun a transaction. */
-  #session(isReadOnly: boolean, kind: BeginOptions['kind']): Session {
+  #session(isReadOnly: boolean, kind: BeginOptions['kind']): TransactionSession {
     const clock = this.#clock;
     const rebuild = kind === 'rebuild' ? new TableRebuild(this.#writer.native) : undefined;
     let isOpen = true;
@@ -184,9 +191,9 @@ class SqliteEngine implements Engine {
         else timer = watch();
       });
     let timer = watch();
-    const query = async (statement: Statement): Promise<Result> => {
-      if (kind === 'migration' && needsRebuild.test(outlineOf(statement.sql)))
-        throw new ForeignKeysEnforced();
+    const query = async (statement: SqlStatement): Promise<StatementResult> => {
+      if (kind === 'migration' && needsRebuild.test(sqlOutlineOf(statement.sql)))
+        throw new ForeignKeysEnforcedError();
       try {
         if (isOpen && statement.sql === 'COMMIT') rebuild?.finish();
         if (isOpen) return this.#write(statement);
@@ -209,14 +216,14 @@ class SqliteEngine implements Engine {
     };
   }
 
-  async #query(connection: SqliteConnection, statement: Statement): Promise<Result> {
+  async #query(connection: SqliteConnection, statement: SqlStatement): Promise<StatementResult> {
     return { ...(await this.#whenFree(() => connection.query(statement))), server: this.#name };
   }
 
   /** The commit is already visible, so a failed flush does not mean that the write had no effect. */
   async #flushCommit(): Promise<void> {
     await this.#flush().catch((error: unknown) => {
-      throw new OutcomeUnknown(error);
+      throw new OutcomeUnknownError(error);
     });
     this.#storageError = undefined;
   }

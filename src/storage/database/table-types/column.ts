@@ -1,5 +1,5 @@
 /** A column of a table or a view. SQLite gives its flags as numbers. */
-export interface Column {
+export interface TypedColumn {
   readonly table: string;
   readonly name: string;
   /** The TypeScript type of its values, if that is known. */

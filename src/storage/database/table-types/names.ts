@@ -9,12 +9,12 @@ import {
 } from 'kysely';
 import type { AnyTables } from '../migrations/list.ts';
 import { quoteIdentifier } from '../sql-text.ts';
-import type { Column } from './column.ts';
+import type { TypedColumn } from './column.ts';
 
-type Names = Pick<Column, 'table' | 'name'>;
+type Names = Pick<TypedColumn, 'table' | 'name'>;
 
 /** Plugins such as `CamelCasePlugin` rename the keys of a row, and queries use the new names. */
-export async function keyOf(name: string, plugins: readonly KyselyPlugin[]): Promise<string> {
+export async function rowKeyForColumn(name: string, plugins: readonly KyselyPlugin[]): Promise<string> {
   let rows: Record<string, unknown>[] = [{ [name]: null }];
   for (const plugin of plugins) {
     ({ rows } = await plugin.transformResult({ result: { rows }, queryId: createQueryId() }));

@@ -3,9 +3,9 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { type DatabaseDefinition, openDatabase } from '../open.ts';
 import type { DatabaseHost } from '../retry.ts';
 import { placeholders } from '../values/types.ts';
-import { type Column, jsonType } from './column.ts';
+import { jsonType, type TypedColumn } from './column.ts';
 
-interface Row extends Omit<Column, 'type'> {
+interface Row extends Omit<TypedColumn, 'type'> {
   readonly declared: string;
   /** The base type, with any domains resolved. The name of an array type begins with an underscore. */
   readonly base: string;
@@ -54,7 +54,7 @@ export async function postgresColumns(
   { migrations }: DatabaseDefinition,
   host: DatabaseHost,
   url: string,
-): Promise<Column[]> {
+): Promise<TypedColumn[]> {
   const name = `holdfast_types_${host.random.u32()}_${host.random.u32()}`;
   const server = await openDatabase({ url }, { host, statementTimeoutMs: 60_000 });
   try {

@@ -1,9 +1,9 @@
 import { sql } from 'kysely';
 import { type DatabaseDefinition, openDatabase } from '../open.ts';
-import { inMemory } from '../place.ts';
+import { inMemoryPath } from '../place.ts';
 import type { DatabaseHost } from '../retry.ts';
 import { placeholders } from '../values/types.ts';
-import { type Column, jsonType } from './column.ts';
+import { jsonType, type TypedColumn } from './column.ts';
 
 const columnsSql = `SELECT t.name AS "table", c.name, lower(c.type) AS type,
     CASE WHEN c."notnull" OR c.pk THEN 0 ELSE 1 END AS "isNullable",
@@ -39,10 +39,10 @@ export async function sqliteColumns(
   owner: string,
   { migrations }: DatabaseDefinition,
   host: DatabaseHost,
-): Promise<Column[]> {
-  const database = await openDatabase({ file: inMemory }, { host, schema: { owner, migrations } });
+): Promise<TypedColumn[]> {
+  const database = await openDatabase({ file: inMemoryPath }, { host, schema: { owner, migrations } });
   try {
-    const { rows } = await sql.raw<Column & { type: string }>(columnsSql).execute(database);
+    const { rows } = await sql.raw<TypedColumn & { type: string }>(columnsSql).execute(database);
     return rows.map((column) => ({ ...column, type: typeOf(column.type) }));
   } finally {
     await database.destroy();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { host, openWithMigrations, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { host, openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
 import { tableTypes } from './table-types.ts';
 
@@ -40,7 +40,7 @@ test('reads types from PostgreSQL where SQLite cannot run the migrations, and to
   const db = await openWithMigrations(place, migrations);
   const insert = `INSERT INTO notes (n, moods, tags, visits, big, price)
     VALUES ('1', '{calm}', '{a}', '{2020-01-01Z}', '{1}', 1.5) RETURNING moods, tags, visits, big, price`;
-  expect(await rowsOf(db, insert)).toEqual([
+  expect(await selectRows(db, insert)).toEqual([
     { moods: '{calm}', tags: ['a'], visits: [new Date('2020-01-01')], big: ['1'], price: '1.5' },
   ]);
 }, 30_000);

@@ -1,12 +1,12 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseDefinition } from '../open.ts';
 import type { DatabaseHost } from '../retry.ts';
-import type { Column } from './column.ts';
-import { isColumnReachableByKey, keyOf } from './names.ts';
+import type { TypedColumn } from './column.ts';
+import { isColumnReachableByKey, rowKeyForColumn } from './names.ts';
 import { postgresColumns } from './postgres-columns.ts';
 import { sqliteColumns } from './sqlite-columns.ts';
 
-export interface TypesOptions {
+export interface TableTypesOptions {
   readonly host: DatabaseHost;
   /** The PostgreSQL server to read the types from. */
   readonly postgres?: string | undefined;
@@ -26,7 +26,7 @@ export interface TableTypes {
 export async function tableTypes(
   owner: string,
   definition: DatabaseDefinition,
-  options: TypesOptions,
+  options: TableTypesOptions,
 ): Promise<TableTypes> {
   const { plugins = [] } = definition;
   const lines: string[] = [];
@@ -34,10 +34,10 @@ export async function tableTypes(
 
   const all = await readColumns(owner, definition, options);
   for (const [table, columns] of Map.groupBy(all, (column) => column.table)) {
-    const tableKey = await keyOf(table, plugins);
+    const tableKey = await rowKeyForColumn(table, plugins);
     lines.push(`  ${quoted(tableKey)}: {`);
     for (const column of columns) {
-      const key = await keyOf(column.name, plugins);
+      const key = await rowKeyForColumn(column.name, plugins);
       if (isColumnReachableByKey(column, { table: tableKey, name: key }, plugins)) {
         lines.push(`    ${quoted(key)}: ${typeOf(column)};`);
         continue;
@@ -71,8 +71,8 @@ export async function tableTypes(
 async function readColumns(
   owner: string,
   definition: DatabaseDefinition,
-  { host, postgres, fallback }: TypesOptions,
-): Promise<Column[]> {
+  { host, postgres, fallback }: TableTypesOptions,
+): Promise<TypedColumn[]> {
   if (postgres !== undefined) return postgresColumns(owner, definition, host, postgres);
   try {
     return await sqliteColumns(owner, definition, host);
@@ -85,7 +85,7 @@ async function readColumns(
   }
 }
 
-function typeOf({ type, isNullable, hasDefault, isComputed }: Column): string {
+function typeOf({ type, isNullable, hasDefault, isComputed }: TypedColumn): string {
   const value = type === undefined ? 'unknown' : `${type}${isNullable ? ' | null' : ''}`;
   if (isComputed) return `GeneratedAlways<${value}>`;
   return hasDefault ? `Generated<${value}>` : value;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DatabasePlace, Migrations } from '../index.ts';
-import { openWithMigrations, rowsOf } from './open.ts';
+import { openWithMigrations, selectRows } from './open.ts';
 
 /** The migrations that release 0b06e541 applied to the databases in `migrations/testdata`. */
 export const releasedMigrations = [
@@ -25,7 +25,7 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
     await migrate('UPDATE prices -- to cents\r\n  SET cents = cents*100;');
     expect(await db.schemaVersion('test')).toBe(3);
     await migrate({ up: edited, replaces: [/'(\w+)'/.exec(message)?.[1] ?? ''] }, extend);
-    expect(await rowsOf(db, 'SELECT cents, unit FROM prices')).toEqual([{ cents: 500, unit: null }]);
+    expect(await selectRows(db, 'SELECT cents, unit FROM prices')).toEqual([{ cents: 500, unit: null }]);
   });
 
   it('an older program starts on a newer schema, unless a migration is breaking', async () => {
@@ -42,7 +42,7 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
   it('placeholders in strings are kept', async () => {
     const list = ['CREATE TABLE routes (path TEXT)', "INSERT INTO routes VALUES ('it''s /{id}/{date}')"];
     const db = await openWithMigrations(await newPlace(), list);
-    expect(await rowsOf(db, 'SELECT * FROM routes')).toEqual([{ path: "it's /{id}/{date}" }]);
+    expect(await selectRows(db, 'SELECT * FROM routes')).toEqual([{ path: "it's /{id}/{date}" }]);
   });
 
   it('a migration outside a transaction runs once when instances start together', async () => {
@@ -56,8 +56,8 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
       openWithMigrations(place, list, { poolSize: 1 }),
       openWithMigrations(place, list),
     ]);
-    expect(await rowsOf(db, 'SELECT cents FROM prices')).toEqual([{ cents: 500 }]);
-    await rowsOf(db, 'DROP INDEX by_cents');
+    expect(await selectRows(db, 'SELECT cents FROM prices')).toEqual([{ cents: 500 }]);
+    await selectRows(db, 'DROP INDEX by_cents');
   });
 
   it('an entry that is not a migration is refused before any is applied', async () => {
@@ -79,13 +79,13 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
 /** `place` holds what release 0b06e541 left after it applied `released`. */
 export async function expectAdoption(place: DatabasePlace, row: object): Promise<void> {
   const db = await openWithMigrations(place, releasedMigrations);
-  expect(await rowsOf(db, 'SELECT * FROM prices')).toEqual([{ id: 1, cents: 5, ...row }]);
+  expect(await selectRows(db, 'SELECT * FROM prices')).toEqual([{ id: 1, cents: 5, ...row }]);
   await expect(openWithMigrations(place, [releasedMigrations[0], scale])).rejects.toThrow(
     'Migration 2 of test was edited',
   );
   // That release reads this table alone, and refuses a version beyond its list.
-  expect(await rowsOf(db, 'SELECT * FROM schema_versions')).toEqual([{ service: 'test', version: 2 }]);
-  expect(await rowsOf(db, 'SELECT checksum FROM holdfast_migrations ORDER BY version')).toEqual([
+  expect(await selectRows(db, 'SELECT * FROM schema_versions')).toEqual([{ service: 'test', version: 2 }]);
+  expect(await selectRows(db, 'SELECT checksum FROM holdfast_migrations ORDER BY version')).toEqual([
     { checksum: 'd8b105514116e83e' },
     { checksum: 'c1311215215e5c85' },
   ]);

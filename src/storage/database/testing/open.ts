@@ -46,7 +46,7 @@ export async function openWithMigrations(
   return Object.assign(database, { warnings });
 }
 
-export const rowsOf = async (db: Database<AnyTables>, text: string): Promise<readonly unknown[]> =>
+export const selectRows = async (db: Database<AnyTables>, text: string): Promise<readonly unknown[]> =>
   (await sql.raw(text).execute(db)).rows;
 
 /** Removes a test's resource when the test ends. */

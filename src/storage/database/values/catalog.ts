@@ -1,6 +1,6 @@
-import type { Engine, Result, Statement } from '../engine.ts';
+import type { DatabaseEngine, SqlStatement, StatementResult } from '../engine.ts';
 
-export interface Column {
+export interface CatalogColumn {
   readonly table: string;
   readonly name: string;
   /** The declared type, in lower case. */
@@ -40,12 +40,12 @@ const postgresColumnsSql = `SELECT "table", attname AS name,
     AND relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname <> 'pg_catalog' AND "table" IS NOT NULL`;
 
 /** The columns of a database, as of its opening, its last migration, or the last DDL of this instance. */
-export class Catalog {
+export class ColumnCatalog {
   /** By table name in lower case. The map is replaced, never changed. */
-  tables: ReadonlyMap<string, readonly Column[]> = new Map();
+  tables: ReadonlyMap<string, readonly CatalogColumn[]> = new Map();
   readonly #sql: string;
 
-  constructor(system: Engine['system']) {
+  constructor(system: DatabaseEngine['system']) {
     this.#sql = system === 'sqlite' ? sqliteCatalogSql : postgresColumnsSql;
   }
 
@@ -57,18 +57,18 @@ export class Catalog {
     return this.tables.has(floatMarker);
   }
 
-  async load(query: (statement: Statement) => Promise<Result>): Promise<void> {
+  async load(query: (statement: SqlStatement) => Promise<StatementResult>): Promise<void> {
     const { rows } = await query({ sql: this.#sql, parameters: [] });
-    this.tables = Map.groupBy(rows as Column[], ({ table }) => table.toLowerCase());
+    this.tables = Map.groupBy(rows as CatalogColumn[], ({ table }) => table.toLowerCase());
   }
 
-  column(table: string, name: string): Column | undefined {
+  column(table: string, name: string): CatalogColumn | undefined {
     const wanted = name.toLowerCase();
     return this.tables.get(table.toLowerCase())?.find((column) => column.name.toLowerCase() === wanted);
   }
 
   /** Returns the columns that a statement names together with their table. */
-  namedIn(outline: string): readonly Column[] {
+  namedIn(outline: string): readonly CatalogColumn[] {
     const words = new Set(outline.match(/\w+/g));
     return [...words, ...(outline.match(/\w+\.\w+/g) ?? [])]
       .flatMap((word) => this.tables.get(word) ?? [])

@@ -24,19 +24,19 @@ import {
   ValueNode,
   type ValuesNode,
 } from 'kysely';
-import type { Engine } from '../engine.ts';
+import type { DatabaseEngine } from '../engine.ts';
 import type { WarnOnce } from '../warnings.ts';
-import type { Catalog, Column } from './catalog.ts';
+import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
 import { jsonText } from './parameters.ts';
 import { placeholders } from './types.ts';
 
 /** Extends Kysely's compiler where the same query would mean different things on the two databases. */
-function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']) {
+function portable(Base: new () => DefaultQueryCompiler, system: DatabaseEngine['system']) {
   return class extends Base {
-    readonly #catalog: Catalog;
+    readonly #catalog: ColumnCatalog;
     readonly #warn: WarnOnce;
 
-    constructor(catalog: Catalog, warn: WarnOnce) {
+    constructor(catalog: ColumnCatalog, warn: WarnOnce) {
       super();
       this.#catalog = catalog;
       this.#warn = warn;
@@ -76,7 +76,7 @@ function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']
       super.visitColumnUpdate({ ...node, value: this.#assigned(node.value, column) });
     }
 
-    #assigned(node: OperationNode, column: Column | undefined): OperationNode {
+    #assigned(node: OperationNode, column: CatalogColumn | undefined): OperationNode {
       if (column === undefined) return node;
       // For a column that only some rows of an INSERT have, Kysely sends NULL to SQLite, not the default.
       if (DefaultInsertValueNode.is(node) && column.fallback) return RawNode.createWithSql(column.fallback);
@@ -97,8 +97,8 @@ function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']
 
 function differenceOf(
   value: unknown,
-  { type, isGenerated }: Column,
-  { bindsFloats }: Catalog,
+  { type, isGenerated }: CatalogColumn,
+  { bindsFloats }: ColumnCatalog,
 ): string | undefined {
   if (isGenerated) return 'is an {id}, for which PostgreSQL refuses a value: leave it out.';
   const isBoundAsFloat = bindsFloats || !Number.isSafeInteger(value);
@@ -135,8 +135,8 @@ function targetOf(stack: readonly OperationNode[]): string {
   return '';
 }
 
-export const compilers: Readonly<
-  Record<Engine['system'], new (catalog: Catalog, warn: WarnOnce) => QueryCompiler>
+export const queryCompilers: Readonly<
+  Record<DatabaseEngine['system'], new (catalog: ColumnCatalog, warn: WarnOnce) => QueryCompiler>
 > = {
   sqlite: portable(SqliteQueryCompiler, 'sqlite'),
   postgresql: portable(PostgresQueryCompiler, 'postgresql'),

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
-import { openWithMigrations, rowsOf } from '../testing/open.ts';
+import { openWithMigrations, selectRows } from '../testing/open.ts';
 
 const open = (options = {}) =>
   openWithMigrations(
@@ -34,8 +34,8 @@ it.each([
   ['CREATE VIEW v AS SELECT sum(id) FROM t', /SUM and AVG in a view/],
 ])('%s is warned about once', async (text, warning) => {
   const db = await open();
-  await rowsOf(db, text);
-  if (!text.startsWith('CREATE')) await rowsOf(db, text);
+  await selectRows(db, text);
+  if (!text.startsWith('CREATE')) await selectRows(db, text);
   expect(db.warnings).toEqual([expect.stringMatching(warning)]);
 });
 
@@ -43,7 +43,7 @@ it.each(['BOOLEAN', 'TIMESTAMP', 'JSONB', 'BLOB', 'NUMERIC(9,2)', 'REAL', 'SERIA
   'a column of type %s is warned about',
   async (type) => {
     const db = await openWithMigrations({ file: ':memory:' }, [`CREATE TABLE t (c ${type})`]);
-    await rowsOf(db, 'INSERT INTO t VALUES (NULL)');
+    await selectRows(db, 'INSERT INTO t VALUES (NULL)');
     expect(db.warnings).toEqual([expect.stringContaining(`t.c is ${type}`)]);
   },
 );
@@ -80,7 +80,7 @@ it.each([
 ])('storing %j is refused', async (row, message) => {
   const db = await open();
   await expect(db.insertInto('t').values(row).execute()).rejects.toThrow(message);
-  expect(await rowsOf(db, 'SELECT id FROM t')).toHaveLength(2);
+  expect(await selectRows(db, 'SELECT id FROM t')).toHaveLength(2);
 });
 
 it.each([
@@ -94,7 +94,7 @@ it.each([
   [sql`INSERT INTO keyed VALUES (${null})`, /keyed.key is a key/],
 ])('a parameter that behaves differently is warned about: %#', async (statement, warning) => {
   const db = await open();
-  await rowsOf(db, 'CREATE TABLE keyed (key TEXT PRIMARY KEY)');
+  await selectRows(db, 'CREATE TABLE keyed (key TEXT PRIMARY KEY)');
   await statement.execute(db);
   expect(db.warnings).toEqual([expect.stringMatching(warning)]);
 });
@@ -109,7 +109,7 @@ it('the portable form of each statement causes no warning', async () => {
 it('without a log, a difference is a process warning', async () => {
   const emitted = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => emitted.mockRestore());
-  await rowsOf(await open({ log: undefined }), 'SELECT 1 AS inScript');
+  await selectRows(await open({ log: undefined }), 'SELECT 1 AS inScript');
   expect(emitted).toHaveBeenCalledWith(expect.stringContaining('inScript'), {
     type: 'DatabaseWarning',
     detail: 'SELECT 1 AS inScript',

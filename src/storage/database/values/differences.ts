@@ -1,9 +1,9 @@
 import { isDate } from 'node:util/types';
-import type { Result, Statement } from '../engine.ts';
+import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { isOwnStatement, mapSql, normalizedSqlOf, outlineOf } from '../sql-text.ts';
+import { mapSql, normalizedSqlOf, sqlOutlineOf, usesPlatformTables } from '../sql-text.ts';
 import type { WarnOnce } from '../warnings.ts';
-import type { Catalog, Column } from './catalog.ts';
+import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
 import { isTimestampText, placeholders } from './types.ts';
 
 const selectedCondition =
@@ -45,22 +45,22 @@ const integerBits: ReadonlyMap<string, number> = new Map(
 
 /** Warns, on SQLite, about statements that would give another result on PostgreSQL. */
 export class PostgresDifferenceChecker {
-  readonly #catalog: Catalog;
+  readonly #catalog: ColumnCatalog;
   readonly #warn: WarnOnce;
   /** How often each statement has been checked. The checks are for development, and must stay cheap. */
   readonly #checks = new Map<string, { count: number }>();
 
-  constructor(catalog: Catalog, warn: WarnOnce) {
+  constructor(catalog: ColumnCatalog, warn: WarnOnce) {
     this.#catalog = catalog;
     this.#warn = warn;
   }
 
-  check({ sql, parameters }: Statement, result: Result): void {
+  check({ sql, parameters }: SqlStatement, result: StatementResult): void {
     if (sql.length > limits.checkedStatementLengthMax) return;
     const checks = this.#checks.get(sql) ?? this.#checksOf(sql);
     if (checks.count >= limits.checksPerStatementMax) return;
     const count = checks.count++;
-    const outline = outlineOf(sql);
+    const outline = sqlOutlineOf(sql);
     // Skip statements on SQLite's own catalog, because a library that reads it uses a different statement on
     // PostgreSQL.
     if (/\bsqlite_(master|schema)\b/.test(outline)) return;
@@ -85,7 +85,7 @@ export class PostgresDifferenceChecker {
     const done = { count: limits.checksPerStatementMax };
     if (this.#checks.size >= limits.checkedStatementsMax) return done;
     // The platform's own statements are tested on both databases.
-    const isOwn = isOwnStatement(sql);
+    const isOwn = usesPlatformTables(sql);
     const shape = isOwn ? sql : normalizedSqlOf(sql);
     const checks = this.#checks.get(shape) ?? (isOwn ? done : { count: 0 });
     this.#checks.set(shape, checks).set(sql, checks);
@@ -95,7 +95,7 @@ export class PostgresDifferenceChecker {
   /** PostgreSQL converts a parameter to the type of the column beside it. SQLite takes it as it is. */
   *#inOperands(
     outline: string,
-    columns: readonly Column[],
+    columns: readonly CatalogColumn[],
     parameters: readonly unknown[],
   ): Iterable<string> {
     for (const { 1: name, 2: operator, index } of outline.matchAll(/(\w+) ?([-+*/]|[<>!=]+|in \() ?\?/g)) {
@@ -112,7 +112,7 @@ export class PostgresDifferenceChecker {
 
   *#inOrder(
     outline: string,
-    columns: readonly Column[],
+    columns: readonly CatalogColumn[],
     rows: readonly Record<string, unknown>[],
   ): Iterable<string> {
     const terms = /\border by (.*?)(?: limit |\)|$)/.exec(outline)?.[1]?.split(',') ?? [];
@@ -134,7 +134,7 @@ export class PostgresDifferenceChecker {
 
   *#inComputed(
     outline: string,
-    columns: readonly Column[],
+    columns: readonly CatalogColumn[],
     names: readonly string[],
     rows: readonly Record<string, unknown>[],
   ) {

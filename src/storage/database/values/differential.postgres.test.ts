@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
-import { openWithMigrations, removeAfterTest, rowsOf } from '../testing/open.ts';
+import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres } from '../testing/postgres/index.ts';
 
 const migrations = [
@@ -178,7 +178,7 @@ it('{now}, upserts and ids beyond 31 bits work on both', async () => {
     (tx) => tx.insertInto('docs').values({ key: 'a', body: [] }).execute(),
   ];
   for (const db of await both(list)) {
-    expect(await rowsOf(db, 'SELECT body FROM docs')).toEqual([{ body: [] }]);
+    expect(await selectRows(db, 'SELECT body FROM docs')).toEqual([{ body: [] }]);
     const upsert = db
       .insertInto('docs')
       .values({ key: 'a' })
@@ -199,7 +199,7 @@ it('{now}, upserts and ids beyond 31 bits work on both', async () => {
 
 it('the differences that the guide lists are real, and each is warned about', async () => {
   const databases = await both();
-  for (const db of databases) await rowsOf(db, 'INSERT INTO things (small) VALUES (1), (NULL)');
+  for (const db of databases) await selectRows(db, 'INSERT INTO things (small) VALUES (1), (NULL)');
   for (const [text, ...expected] of [
     ["SELECT count(*) FROM things WHERE 'a' LIKE 'A'", 2, 0],
     ['SELECT CAST(1.5 AS INTEGER)', 1, 2],
@@ -211,7 +211,7 @@ it('the differences that the guide lists are real, and each is warned about', as
   ]) {
     const before = databases[0].warnings.length;
     const first = (db) =>
-      rowsOf(db, text).then(
+      selectRows(db, text).then(
         ([row]) => Object.values(row)[0],
         () => 'error',
       );
@@ -230,12 +230,12 @@ it('decimals and JSONB columns on PostgreSQL keep their meaning', async () => {
     { data: { a: 1 } },
     { data: [] },
   ]);
-  expect(await rowsOf(db, 'SELECT sum(price) FROM old')).toEqual([{ sum: '123456789012345679.10' }]);
+  expect(await selectRows(db, 'SELECT sum(price) FROM old')).toEqual([{ sum: '123456789012345679.10' }]);
   const union = 'SELECT * FROM old UNION ALL SELECT * FROM old LIMIT 1';
-  expect(await rowsOf(db, union)).toMatchObject([{ price: '123456789012345678.10' }]);
-  await rowsOf(db, 'CREATE FUNCTION rate() RETURNS NUMERIC RETURN 0.1234567890123456789');
-  expect(await rowsOf(db, 'SELECT rate()')).toEqual([{ rate: '0.1234567890123456789' }]);
-  await expect(rowsOf(db, 'SELECT sum(cents) FROM old')).rejects.toThrow('too large');
+  expect(await selectRows(db, union)).toMatchObject([{ price: '123456789012345678.10' }]);
+  await selectRows(db, 'CREATE FUNCTION rate() RETURNS NUMERIC RETURN 0.1234567890123456789');
+  expect(await selectRows(db, 'SELECT rate()')).toEqual([{ rate: '0.1234567890123456789' }]);
+  await expect(selectRows(db, 'SELECT sum(cents) FROM old')).rejects.toThrow('too large');
 });
 
 it.each([
@@ -301,7 +301,7 @@ it('the type of a computed value depends only on its own expression', async () =
   };
 
   for (const [query, values] of Object.entries(expected)) {
-    const [row] = await rowsOf(db, query);
+    const [row] = await selectRows(db, query);
     expect.soft(Object.values(row), query).toEqual(values);
   }
 });

@@ -1,13 +1,13 @@
 import { isAnyArrayBuffer, isDate, isMap, isPromise, isSet } from 'node:util/types';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { Engine, Statement } from '../engine.ts';
+import type { DatabaseEngine, SqlStatement } from '../engine.ts';
 
 /** Returns the statement with the values that the driver binds. Throws for a value that would be changed. */
 export function bindParameters(
-  { sql, parameters }: Statement,
-  system: Engine['system'],
+  { sql, parameters }: SqlStatement,
+  system: DatabaseEngine['system'],
   bindsFloats: boolean,
-): Statement {
+): SqlStatement {
   const bind = (value: unknown, index: number): unknown => {
     if (bindsFloats && Number.isSafeInteger(value)) return value;
     // The platform's own tables hold error messages, which are stored even if cut inside a surrogate pair.
@@ -21,7 +21,7 @@ export function bindParameters(
   return { sql, parameters: parameters.map(bind) };
 }
 
-function problemOf(value: unknown, system: Engine['system']): string | undefined {
+function problemOf(value: unknown, system: DatabaseEngine['system']): string | undefined {
   if (typeof value === 'string' && system === 'postgresql' && value.includes('\0')) return 'text with NUL';
   if (typeof value === 'string') return value.isWellFormed() ? undefined : 'text with a lone surrogate';
   if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;

@@ -1,6 +1,6 @@
-import type { Engine, Result } from '../engine.ts';
-import { outlineOf } from '../sql-text.ts';
-import type { Catalog, Column } from './catalog.ts';
+import type { DatabaseEngine, StatementResult } from '../engine.ts';
+import { sqlOutlineOf } from '../sql-text.ts';
+import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
 import { SelectList } from './select-list.ts';
 import { sqliteDecoders } from './types.ts';
 
@@ -16,15 +16,15 @@ export function convertColumn(
 
 /** Gives computed columns, such as aggregates, the same types on both databases. */
 export function convertComputedColumns(
-  { rows, computed = [] }: Result,
+  { rows, computed = [] }: StatementResult,
   sql: string,
-  system: Engine['system'],
-  catalog: Catalog,
+  system: DatabaseEngine['system'],
+  catalog: ColumnCatalog,
 ): void {
   if (computed.length === 0 || rows.length === 0) return;
   if (system === 'sqlite' && !/\b(min|max|coalesce)\s*\(/i.test(sql)) return;
 
-  const outline = outlineOf(sql);
+  const outline = sqlOutlineOf(sql);
   const list = new SelectList(outline);
   if (system === 'postgresql') {
     for (const name of computed) {
@@ -43,7 +43,7 @@ export function convertComputedColumns(
 }
 
 /** Arithmetic on decimals is exact, and stays text so that it is not rounded. */
-function isComputedFromIntegers(source: string, list: SelectList, catalog: Catalog): boolean {
+function isComputedFromIntegers(source: string, list: SelectList, catalog: ColumnCatalog): boolean {
   // Only these turn integers into NUMERIC. Any other NUMERIC, such as the result of a function, is a decimal.
   const widensIntegers = /\b(sum|avg|round) \(|\.\d/.test(source);
   const hasCast = /\b(numeric|decimal)\b/.test(source);
@@ -55,12 +55,13 @@ function isComputedFromIntegers(source: string, list: SelectList, catalog: Catal
 }
 
 /** Returns the columns that a reference such as `price` or `lines.price` may stand for. */
-function columnsOf(reference: string, list: SelectList, catalog: Catalog): readonly Column[] {
+function columnsOf(reference: string, list: SelectList, catalog: ColumnCatalog): readonly CatalogColumn[] {
   const [name = '', qualifier] = reference.split('.').reverse();
   const tables = qualifier ? list.tablesOf(qualifier) : [];
   const scope = tables.length > 0 ? tables.join(' ') : list.outline;
 
-  const isNamed = (column: Column): boolean => column.name.toLowerCase().replaceAll(/\W/g, '_') === name;
+  const isNamed = (column: CatalogColumn): boolean =>
+    column.name.toLowerCase().replaceAll(/\W/g, '_') === name;
   return catalog.namedIn(`${scope} ${name}`).filter(isNamed);
 }
 

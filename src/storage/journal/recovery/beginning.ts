@@ -1,5 +1,5 @@
 import type { Damage } from '../damage.ts';
-import { segmentName, snapshotName } from '../names.ts';
+import { segmentFileName, snapshotFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
 import type { DiskSteps } from '../steps.ts';
 import { verifySnapshot } from './snapshot.ts';
@@ -35,7 +35,7 @@ export function* chooseReplayStart(
   let beginning: ReplayStart = { kind: 'found', position: 0, chunks: undefined, damage };
   for (const position of [...snapshots].reverse()) {
     const verdict = yield* verifySnapshot(place, position);
-    if (verdict.kind === 'newer') return { kind: 'newer', name: snapshotName(position) };
+    if (verdict.kind === 'newer') return { kind: 'newer', name: snapshotFileName(position) };
     if (verdict.kind === 'whole') {
       beginning = { kind: 'found', position, chunks: verdict.chunks, damage };
       break;
@@ -57,7 +57,7 @@ export function* chooseReplayStart(
 /** Reports damage if the first records are gone and no snapshot replaces them. */
 function missingSnapshot([first]: readonly InspectedSegment[]): Damage | undefined {
   if (first?.kind !== 'begun' || first.first === 0) return undefined;
-  const file = segmentName(first.number);
+  const file = segmentFileName(first.number);
   const what = `records 0 to ${first.first - 1} are missing before it, and no snapshot covers them`;
   return { file, offset: 0, what, where: 'middle', position: 0 };
 }

@@ -1,10 +1,15 @@
 import type { Disk, DiskFile } from '../../../foundation/host/index.ts';
-import { type JournalFileListing, nextDamageIncident, quarantineFileName, segmentName } from '../names.ts';
+import {
+  type JournalFileListing,
+  nextDamageIncident,
+  quarantineFileName,
+  segmentFileName,
+} from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
-import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from '../steps.ts';
+import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from '../steps.ts';
 
 /** Keeps damaged bytes for inspection, where later recoveries ignore them. */
-export class Quarantine {
+export class JournalQuarantine {
   readonly #place: JournalLocation;
   readonly #turn: number;
   #tooOld: readonly string[];
@@ -34,9 +39,9 @@ export class Quarantine {
   ): DiskSteps<readonly S[]> {
     // The first segment keeps its records before the damage.
     const gone = segments.slice(offset === 0 ? 0 : 1);
-    for (const segment of [...gone].reverse()) yield* this.file(segmentName(segment.number));
+    for (const segment of [...gone].reverse()) yield* this.file(segmentFileName(segment.number));
     const [first] = segments;
-    if (first !== undefined && offset > 0) yield* this.#tail(segmentName(first.number), offset);
+    if (first !== undefined && offset > 0) yield* this.#tail(segmentFileName(first.number), offset);
     return gone;
   }
 
@@ -69,13 +74,13 @@ function* keep(disk: Disk, to: string, bytes: Uint8Array): DiskSteps<void> {
     disk.open(to, { create: true, writeThrough: true }, done),
   );
   if (!opened.ok) {
-    if (opened.failure.kind !== 'full') throw new StepFailure(opened.failure);
+    if (opened.failure.kind !== 'full') throw new DiskStepFailure(opened.failure);
     return;
   }
   const written = yield* tryDiskOperation<void>((done) => opened.value.write(0, bytes, done));
   yield* awaitDiskOperation<void>((done) => opened.value.close(done));
   if (written.ok) return;
-  if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
+  if (written.failure.kind !== 'full') throw new DiskStepFailure(written.failure);
   yield* tryDiskOperation<void>((done) => disk.remove(to, done));
 }
 

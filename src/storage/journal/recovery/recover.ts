@@ -1,10 +1,10 @@
 import { type Damage, describeDamage } from '../damage.ts';
-import { parseJournalFileNames, segmentName } from '../names.ts';
+import { parseJournalFileNames, segmentFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
 import { SegmentIndex, type SegmentStart } from '../segment-index.ts';
 import { awaitDiskOperation, type DiskSteps, tryDiskOperation } from '../steps.ts';
 import { chooseReplayStart, type ReplayStart } from './beginning.ts';
-import { Quarantine } from './quarantine.ts';
+import { JournalQuarantine } from './quarantine.ts';
 import { makeLastWriteDurable } from './secure.ts';
 import { readSnapshot } from './snapshot.ts';
 import { type InspectedSegment, readSegmentHeader } from './survey.ts';
@@ -67,7 +67,7 @@ export function* recoverJournal(options: RecoverOptions, replay: Replay): DiskSt
     return damaged(options, beginning.damage, restoreOnly);
   }
   for (const each of beginning.damage) report(each);
-  const quarantine = new Quarantine(options, listing.asides);
+  const quarantine = new JournalQuarantine(options, listing.asides);
   for (const { file } of beginning.damage) yield* quarantine.file(file);
   const replayed = yield* replayFrom(options, beginning, segments, replay);
   const { damage, lastWrite } = replayed.walked;
@@ -122,8 +122,8 @@ function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskSte
   const unused: string[] = [];
   for (const number of numbers) {
     const found = yield* readSegmentHeader(place, number);
-    if (found.kind === 'newer') return { kind: 'newer', name: segmentName(number) };
-    if (found.kind === 'unused') unused.push(segmentName(number));
+    if (found.kind === 'newer') return { kind: 'newer', name: segmentFileName(number) };
+    if (found.kind === 'unused') unused.push(segmentFileName(number));
     else segments.push(found);
   }
   // Unused segments are not reused, because their zeros may not be durable.

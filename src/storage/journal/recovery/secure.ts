@@ -1,7 +1,7 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
-import { segmentName } from '../names.ts';
+import { segmentFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
-import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from '../steps.ts';
+import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from '../steps.ts';
 import type { LastWrite } from './walk.ts';
 
 /**
@@ -14,7 +14,7 @@ export function* makeLastWriteDurable(
   { disk, folder }: JournalLocation,
   { number, from, to }: LastWrite,
 ): DiskSteps<void> {
-  const path = `${folder}/${segmentName(number)}`;
+  const path = `${folder}/${segmentFileName(number)}`;
   const file = yield* awaitDiskOperation<DiskFile>((done) =>
     disk.open(path, { create: false, writeThrough: true }, done),
   );
@@ -22,7 +22,7 @@ export function* makeLastWriteDurable(
     const bytes = yield* awaitDiskOperation<Uint8Array>((done) => file.read(from, to - from, done));
     const written = yield* tryDiskOperation<void>((done) => file.write(from, bytes, done));
     if (written.ok) return;
-    if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
+    if (written.failure.kind !== 'full') throw new DiskStepFailure(written.failure);
     // There is no space to rewrite the data, as on a copy-on-write file system, so only sync it. That is
     // enough after a killed process, but not after a failed write.
     yield* awaitDiskOperation<void>((done) => file.sync(done));

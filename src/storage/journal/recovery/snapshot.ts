@@ -1,8 +1,8 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import type { Damage } from '../damage.ts';
-import { snapshotName } from '../names.ts';
+import { snapshotFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
-import { awaitDiskOperation, type DiskSteps, StepFailure } from '../steps.ts';
+import { awaitDiskOperation, DiskStepFailure, type DiskSteps } from '../steps.ts';
 import { blockBytes, readBlock } from '../wire.ts';
 import { type RecordVisitor, readFrames } from './frames.ts';
 
@@ -13,7 +13,7 @@ export type SnapshotVerdict =
 
 /** Verifies a whole snapshot without replaying it. */
 export function* verifySnapshot(place: JournalLocation, position: number): DiskSteps<SnapshotVerdict> {
-  const name = snapshotName(position);
+  const name = snapshotFileName(position);
   return yield* withFile(place, name, (file) => verifyFile(file, name, position));
 }
 
@@ -23,11 +23,14 @@ export function* readSnapshot(
   chunks: number,
   visit: RecordVisitor,
 ): DiskSteps<void> {
-  const end = yield* withFile(place, snapshotName(position), (file) =>
+  const end = yield* withFile(place, snapshotFileName(position), (file) =>
     readFrames(file, { first: 0, until: chunks }, visit),
   );
   if (end.sequence === chunks) return;
-  throw new StepFailure({ kind: 'io', message: `${snapshotName(position)} reads differently each time.` });
+  throw new DiskStepFailure({
+    kind: 'io',
+    message: `${snapshotFileName(position)} reads differently each time.`,
+  });
 }
 
 function* verifyFile(file: DiskFile, name: string, position: number): DiskSteps<SnapshotVerdict> {

@@ -1,6 +1,6 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
-import { segmentName } from '../names.ts';
+import { segmentFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
 import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
 import { blockBytes, isZero, readBlock } from '../wire.ts';
@@ -18,7 +18,7 @@ export type SegmentHeaderResult =
 
 /** Reads the header of a segment. */
 export function* readSegmentHeader(place: JournalLocation, number: number): DiskSteps<SegmentHeaderResult> {
-  return yield* withFile(place, segmentName(number), (file) => surveyFile(file, number));
+  return yield* withFile(place, segmentFileName(number), (file) => surveyFile(file, number));
 }
 
 function* surveyFile(file: DiskFile, number: number): DiskSteps<SegmentHeaderResult> {

@@ -1,6 +1,6 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import type { Damage } from '../damage.ts';
-import { segmentName } from '../names.ts';
+import { segmentFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
 import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
 import { containsLaterWrite } from '../wire.ts';
@@ -52,7 +52,7 @@ export function* replayRecords(
     const { offset, problem: what } = read;
     const where = yield* whereIs(place, segment, { offset, sequence: expected }, later);
     const lost = Math.max(expected, position);
-    const damage: Damage = { file: segmentName(segment.number), offset, what, where, position: lost };
+    const damage: Damage = { file: segmentFileName(segment.number), offset, what, where, position: lost };
     return { position: lost, lastWrite, damage, damaged: [segment, ...later] };
   }
   return { position: Math.max(expected, position), lastWrite, damage: undefined, damaged: [] };
@@ -75,7 +75,7 @@ function* readSegment(
   const { first } = segment;
   if (first > expected) return unread(`records ${expected} to ${first - 1} are missing before it`);
   if (first < expected) return unread(`it begins with record ${first}, which was read before`);
-  return yield* withFile(place, segmentName(segment.number), function* (file) {
+  return yield* withFile(place, segmentFileName(segment.number), function* (file) {
     // A segment ends where the next one begins. Only the last one is read to its end.
     const until = next?.kind === 'begun' ? next.first : Number.POSITIVE_INFINITY;
     const end = yield* readFrames(file, { first, until }, visit);
@@ -96,7 +96,7 @@ function* whereIs(
   later: readonly InspectedSegment[],
 ): DiskSteps<Damage['where']> {
   if (later.some((each) => each.kind === 'begun')) return 'middle';
-  return yield* withFile(place, segmentName(segment.number), function* (file: DiskFile) {
+  return yield* withFile(place, segmentFileName(segment.number), function* (file: DiskFile) {
     const size = yield* awaitDiskOperation<number>((done) => file.size(done));
     const rest = yield* awaitDiskOperation<Uint8Array>((done) =>
       file.read(from.offset, size - from.offset, done),

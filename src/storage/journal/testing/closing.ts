@@ -6,7 +6,7 @@ import {
   recordLabels,
   recordTexts,
   textRecord,
-  tryOpen,
+  tryOpenJournal,
 } from './stage.ts';
 
 export async function flushesQueuedRecords(stage: JournalFixture): Promise<void> {
@@ -54,7 +54,7 @@ export async function abortsSnapshotOnClose(stage: JournalFixture): Promise<void
 export async function releasesFolderLock(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage);
   await opened.append(textRecord('mine'));
-  const { outcome } = await tryOpen(stage);
+  const { outcome } = await tryOpenJournal(stage);
   expect(outcome).toMatchObject({ ok: false, failure: { kind: 'in-use' } });
   await opened.append(textRecord('still mine'));
   await opened.close();

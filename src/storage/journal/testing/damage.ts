@@ -1,16 +1,16 @@
 import { expect } from 'vitest';
 import {
   damageFile,
-  damageOf,
+  detectJournalDamage,
   expectDiskSuccess,
   type JournalFixture,
   listJournalFiles,
   openTestJournal,
-  readAll,
+  readJournalFile,
   recordLabels,
   recordTexts,
   textRecord,
-  tryOpen,
+  tryOpenJournal,
 } from './stage.ts';
 
 /** The size of a record in a segment: its frame header and 100 bytes of payload. */
@@ -37,7 +37,7 @@ async function fill(stage: JournalFixture, from: number, to: number, together = 
 export async function describesDamage(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
   await damageFile(stage, segmentName(1), offsetOf(2) + 50);
-  const { outcome } = await tryOpen(stage);
+  const { outcome } = await tryOpenJournal(stage);
   const failure = outcome.ok ? undefined : outcome.failure;
   expect(failure).toMatchObject({
     kind: 'damaged',
@@ -56,39 +56,43 @@ export async function distinguishesTailDamage(stage: JournalFixture): Promise<vo
   // The first of these records gets its own write, and the others share one.
   await fill(stage, 4, 8, true);
   await damageFile(stage, segmentName(2), offsetOf(3) + 20);
-  expect(await damageOf(stage)).toMatchObject({ where: 'tail', position: 7 });
+  expect(await detectJournalDamage(stage)).toMatchObject({ where: 'tail', position: 7 });
   // The following records were in the same write, so this looks like a torn write.
   await damageFile(stage, segmentName(2), offsetOf(1) + 20);
-  expect(await damageOf(stage)).toMatchObject({ where: 'tail', position: 5 });
+  expect(await detectJournalDamage(stage)).toMatchObject({ where: 'tail', position: 5 });
   await damageFile(stage, segmentName(2), offsetOf(0) + 20);
-  expect(await damageOf(stage)).toMatchObject({ where: 'tail', position: 4 });
+  expect(await detectJournalDamage(stage)).toMatchObject({ where: 'tail', position: 4 });
   await damageFile(stage, segmentName(1), offsetOf(3) + 20);
-  expect(await damageOf(stage)).toMatchObject({ where: 'middle', position: 3, file: segmentName(1) });
+  expect(await detectJournalDamage(stage)).toMatchObject({
+    where: 'middle',
+    position: 3,
+    file: segmentName(1),
+  });
 }
 
 export async function detectsCorruptionAtEveryByte(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
-  const bytes = await readAll(stage, segmentName(1));
+  const bytes = await readJournalFile(stage, segmentName(1));
   for (let offset = offsetOf(1); offset < offsetOf(2); offset += stage.byteStep) {
     await damageFile(stage, segmentName(1), offset);
-    const damage = await damageOf(stage);
+    const damage = await detectJournalDamage(stage);
     expect(damage, `byte ${offset}`).toMatchObject({ offset: offsetOf(1), position: 1, where: 'middle' });
     await damageFile(stage, segmentName(1), 0, bytes);
   }
   // The record is replaced by zeros, like a sector that was never written.
   await damageFile(stage, segmentName(1), offsetOf(1), new Uint8Array(stepBytes));
-  expect(await damageOf(stage)).toMatchObject({ position: 1, where: 'middle' });
+  expect(await detectJournalDamage(stage)).toMatchObject({ position: 1, where: 'middle' });
   await damageFile(stage, segmentName(1), offsetOf(1), bytes.subarray(offsetOf(1)));
   // The first record is duplicated into the place of the second.
   const first = bytes.subarray(offsetOf(0), offsetOf(1));
   await damageFile(stage, segmentName(1), offsetOf(1), first);
-  expect((await damageOf(stage)).what).toBe('record 0 where 1 should be');
+  expect((await detectJournalDamage(stage)).what).toBe('record 0 where 1 should be');
 }
 
 export async function truncatesDamagedRecords(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
   await damageFile(stage, segmentName(1), offsetOf(3) + 20);
-  const damaged = await readAll(stage, segmentName(1));
+  const damaged = await readJournalFile(stage, segmentName(1));
   let opened = await openTestJournal(stage, { onDamage: 'truncate' });
   expect(recordTexts(opened.records)).toEqual(recordLabels(0, 3));
   const { damage, position } = opened.outcome.recovered;
@@ -96,7 +100,7 @@ export async function truncatesDamagedRecords(stage: JournalFixture): Promise<vo
   expect(damage).toMatchObject([{ offset: offsetOf(3), position: 3, where: 'middle' }]);
   expect(opened.events[0]).toEqual({ type: 'damage', damage: damage[0] });
   expect(await listJournalFiles(stage, '.damaged')).toEqual([`${segmentName(1)}.damaged-1`]);
-  const quarantine = await readAll(stage, `${segmentName(1)}.damaged-1`);
+  const quarantine = await readJournalFile(stage, `${segmentName(1)}.damaged-1`);
   expect(quarantine).toEqual(damaged.slice(offsetOf(3), offsetOf(5)));
   await opened.append(textRecord('new r3'));
   await opened.close();
@@ -130,10 +134,10 @@ export async function quarantinesLaterSegments(stage: JournalFixture): Promise<v
 export async function detectsCorruptHeaders(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
-  const bytes = await readAll(stage, segmentName(2));
+  const bytes = await readJournalFile(stage, segmentName(2));
   for (let offset = 0; offset < headerBytes; offset += stage.byteStep) {
     await damageFile(stage, segmentName(2), offset);
-    expect(await damageOf(stage), `byte ${offset}`).toMatchObject({
+    expect(await detectJournalDamage(stage), `byte ${offset}`).toMatchObject({
       file: segmentName(2),
       offset: 0,
       position: 3,
@@ -142,13 +146,13 @@ export async function detectsCorruptHeaders(stage: JournalFixture): Promise<void
     await damageFile(stage, segmentName(2), offset);
   }
   // The header is replaced by that of another segment.
-  const other = await readAll(stage, segmentName(1));
+  const other = await readJournalFile(stage, segmentName(1));
   await damageFile(stage, segmentName(2), 0, other.subarray(0, headerBytes));
-  expect((await damageOf(stage)).what).toBe('the header of segment 1');
+  expect((await detectJournalDamage(stage)).what).toBe('the header of segment 1');
   // A write torn at the very beginning of a segment.
   await damageFile(stage, segmentName(2), 0, new Uint8Array(headerBytes));
   await damageFile(stage, segmentName(2), offsetOf(1), new Uint8Array(2 * stepBytes));
-  expect(await damageOf(stage)).toMatchObject({ offset: 0, where: 'tail', position: 3 });
+  expect(await detectJournalDamage(stage)).toMatchObject({ offset: 0, where: 'tail', position: 3 });
   const opened = await openTestJournal(stage, { onDamage: 'truncate' });
   expect(recordTexts(opened.records)).toEqual(recordLabels(0, 3));
   expect(await listJournalFiles(stage, '.damaged')).toEqual([`${segmentName(2)}.damaged-1`]);
@@ -161,7 +165,7 @@ export async function reportsMissingSegment(stage: JournalFixture): Promise<void
   const { disk } = stage.host;
   const path = `${stage.folder}/journal/${segmentName(2)}`;
   await expectDiskSuccess<void>(stage, (done) => disk.remove(path, done));
-  const damage = await damageOf(stage);
+  const damage = await detectJournalDamage(stage);
   expect(damage).toMatchObject({ file: segmentName(1), position: 8, where: 'middle' });
   expect(damage.what).toBe('records 8 to 15 are missing');
   const opened = await openTestJournal(stage, { onDamage: 'truncate' });
@@ -182,7 +186,7 @@ export async function ignoresTrailingGarbage(stage: JournalFixture): Promise<voi
   await opened.close();
   // In the last segment, such bytes may be the remains of a torn write.
   await damageFile(stage, segmentName(2), offsetOf(3) + 200);
-  const damage = await damageOf(stage);
+  const damage = await detectJournalDamage(stage);
   expect(damage).toMatchObject({ offset: offsetOf(3), where: 'tail', position: 6 });
   expect(damage.what).toBe('zeros where record 6 should be');
 }
@@ -205,14 +209,14 @@ export async function keepsRecentQuarantines(stage: JournalFixture): Promise<voi
 
 export async function refusesNewerFormat(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 1);
-  const header = (await readAll(stage, segmentName(1))).slice(0, headerBytes);
+  const header = (await readJournalFile(stage, segmentName(1))).slice(0, headerBytes);
   const view = new DataView(header.buffer);
   view.setUint32(8, 2, true);
   const { crc32 } = await import('node:zlib');
   view.setUint32(28, crc32(header.subarray(0, 28)), true);
   await damageFile(stage, segmentName(1), 0, header);
   for (const onDamage of ['stop', 'truncate'] as const) {
-    const { outcome } = await tryOpen(stage, { onDamage });
+    const { outcome } = await tryOpenJournal(stage, { onDamage });
     expect(outcome).toMatchObject({ ok: false, failure: { kind: 'newer' } });
     expect(outcome.ok ? '' : outcome.failure.message).toContain('written by a newer version');
   }

@@ -7,13 +7,16 @@ import {
 } from '../../../verification/simulator/index.ts';
 import type { JournalFixture } from './stage.ts';
 
-export interface SimulatedFixture extends JournalFixture {
+export interface SimulatedJournalFixture extends JournalFixture {
   readonly simulation: Simulation;
   readonly host: SimulatedHost;
 }
 
 /** A fault-free simulation with one host and the given disk profile. */
-export function simulatedFixture(seed: number, disk: Partial<DiskProfile> = {}): SimulatedFixture {
+export function simulatedJournalFixture(
+  seed: number,
+  disk: Partial<DiskProfile> = {},
+): SimulatedJournalFixture {
   const simulation = createSimulation({ seed, profile: { ...calm, disk: { ...calm.disk, ...disk } } });
   return {
     simulation,

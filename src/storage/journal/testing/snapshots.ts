@@ -2,16 +2,16 @@ import { expect } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import {
   damageFile,
-  damageOf,
+  detectJournalDamage,
   expectDiskSuccess,
   type JournalFixture,
   listJournalFiles,
   openTestJournal,
-  readAll,
+  readJournalFile,
   recordLabels,
   recordTexts,
   textRecord,
-  tryOpen,
+  tryOpenJournal,
   withFile,
 } from './stage.ts';
 
@@ -21,7 +21,11 @@ export async function replacesEarlierRecords(stage: JournalFixture): Promise<voi
   expect((await listJournalFiles(stage, '.segment')).length).toBeGreaterThan(5);
   const outcome = await opened.snapshot(textRecord('one'), textRecord('two'));
   const [name = ''] = await listJournalFiles(stage, '.snapshot');
-  expect(outcome).toEqual({ ok: true, position: 100, bytes: (await readAll(stage, name)).byteLength });
+  expect(outcome).toEqual({
+    ok: true,
+    position: 100,
+    bytes: (await readJournalFile(stage, name)).byteLength,
+  });
   // Only the current segment and the preallocated one remain.
   expect((await listJournalFiles(stage, '.segment')).length).toBeLessThanOrEqual(2);
   await opened.append(textRecord('r100'));
@@ -183,7 +187,7 @@ export async function keepsSnapshotAtPositionZero(stage: JournalFixture): Promis
   await opened.close();
   await damageFile(stage, '0000000000000000.snapshot', 45);
   for (const onDamage of ['stop', 'truncate'] as const) {
-    const damage = await damageOf(stage, { onDamage });
+    const damage = await detectJournalDamage(stage, { onDamage });
     expect(damage).toMatchObject({ file: '0000000000000000.snapshot', where: 'snapshot', position: 0 });
   }
 }
@@ -193,13 +197,13 @@ export async function failsWithoutFallback(stage: JournalFixture): Promise<void>
   await damageFile(stage, newest, 45);
   // Truncating would discard all data, which the journal must not decide by itself.
   for (const onDamage of ['stop', 'truncate'] as const) {
-    expect(await damageOf(stage, { onDamage })).toMatchObject({
+    expect(await detectJournalDamage(stage, { onDamage })).toMatchObject({
       file: newest,
       offset: 32,
       where: 'snapshot',
     });
   }
-  const { outcome } = await tryOpen(stage);
+  const { outcome } = await tryOpenJournal(stage);
   const message = outcome.ok ? '' : outcome.failure.message;
   expect(message).toContain(`${newest} is damaged at byte 32: a chunk with a wrong checksum`);
   expect(message).toContain('Restore the folder from a backup or a replica, or move it away');
@@ -211,7 +215,7 @@ export async function detectsAnyCorruption(stage: JournalFixture): Promise<void>
   await opened.snapshot(textRecord('chunk'), textRecord('other'));
   await opened.close();
   const [name = ''] = await listJournalFiles(stage, '.snapshot');
-  const bytes = await readAll(stage, name);
+  const bytes = await readJournalFile(stage, name);
   const whole = (): Promise<void> => damageFile(stage, name, 0, bytes);
   for (let offset = 0; offset < bytes.byteLength; offset += stage.byteStep) {
     await damageFile(stage, name, offset);
@@ -240,7 +244,7 @@ export async function failsOnMissingSnapshot(stage: JournalFixture): Promise<voi
   const { disk } = stage.host;
   await expectDiskSuccess<void>(stage, (done) => disk.remove(`${stage.folder}/journal/${newest}`, done));
   for (const onDamage of ['stop', 'truncate'] as const) {
-    const damage = await damageOf(stage, { onDamage });
+    const damage = await detectJournalDamage(stage, { onDamage });
     expect(damage).toMatchObject({ offset: 0, position: 0 });
     expect(damage.what).toMatch(/^records 0 to \d+ are missing before it, and no snapshot covers them$/);
   }

@@ -20,7 +20,7 @@ export interface JournalFixture {
 }
 
 /** An open journal, with its replayed data and its events. */
-export class OpenedJournal {
+export class OpenedTestJournal {
   readonly journal: Journal;
   readonly outcome: Extract<OpenOutcome, { ok: true }>;
   readonly chunks: readonly Uint8Array[];
@@ -32,7 +32,7 @@ export class OpenedJournal {
   constructor(
     stage: JournalFixture,
     outcome: Extract<OpenOutcome, { ok: true }>,
-    seen: Pick<OpenedJournal, 'chunks' | 'records' | 'events' | 'fatal'>,
+    seen: Pick<OpenedTestJournal, 'chunks' | 'records' | 'events' | 'fatal'>,
   ) {
     this.#stage = stage;
     this.outcome = outcome;
@@ -80,13 +80,13 @@ export class OpenedJournal {
   }
 }
 
-export type TestOptions = Partial<Omit<JournalOptions, 'clock'>>;
+export type JournalTestOptions = Partial<Omit<JournalOptions, 'clock'>>;
 
 /** Opens the journal of a stage, with 4 KiB segments by default. Returns undefined if opening failed. */
-export async function tryOpen(
+export async function tryOpenJournal(
   stage: JournalFixture,
-  options: TestOptions = {},
-): Promise<{ readonly outcome: OpenOutcome; readonly opened: OpenedJournal | undefined }> {
+  options: JournalTestOptions = {},
+): Promise<{ readonly outcome: OpenOutcome; readonly opened: OpenedTestJournal | undefined }> {
   const chunks: Uint8Array[] = [];
   const records: Uint8Array[] = [];
   const events: JournalEvent[] = [];
@@ -118,21 +118,24 @@ export async function tryOpen(
   await stage.until(() => outcome !== undefined, 'the journal opens');
   const settled = outcome as unknown as OpenOutcome;
   const seen = { chunks, records, events, fatal };
-  return { outcome: settled, opened: settled.ok ? new OpenedJournal(stage, settled, seen) : undefined };
+  return { outcome: settled, opened: settled.ok ? new OpenedTestJournal(stage, settled, seen) : undefined };
 }
 
 export async function openTestJournal(
   stage: JournalFixture,
-  options: TestOptions = {},
-): Promise<OpenedJournal> {
-  const { outcome, opened } = await tryOpen(stage, options);
+  options: JournalTestOptions = {},
+): Promise<OpenedTestJournal> {
+  const { outcome, opened } = await tryOpenJournal(stage, options);
   if (opened !== undefined) return opened;
   throw new Error(outcome.ok ? 'It is open.' : outcome.failure.message);
 }
 
 /** Returns the damage that prevents the journal from opening. */
-export async function damageOf(stage: JournalFixture, options: TestOptions = {}): Promise<Damage> {
-  const { outcome } = await tryOpen(stage, { onDamage: 'stop', ...options });
+export async function detectJournalDamage(
+  stage: JournalFixture,
+  options: JournalTestOptions = {},
+): Promise<Damage> {
+  const { outcome } = await tryOpenJournal(stage, { onDamage: 'stop', ...options });
   if (outcome.ok || outcome.failure.kind !== 'damaged') throw new Error('No damage is found.');
   return outcome.failure.damage;
 }
@@ -174,7 +177,7 @@ export async function withFile<T>(
   return result;
 }
 
-export async function readAll(stage: JournalFixture, name: string): Promise<Uint8Array> {
+export async function readJournalFile(stage: JournalFixture, name: string): Promise<Uint8Array> {
   return withFile(stage, name, (file) =>
     expectDiskSuccess<Uint8Array>(stage, (done) => file.read(0, 64 * 1024 * 1024, done)),
   );

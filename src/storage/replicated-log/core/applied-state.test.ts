@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { chunksOf } from '../testing/core-disk.ts';
+import { collectChunks } from '../testing/core-disk.ts';
 import { parseEntry } from '../testing/entries.ts';
-import { ListMachine } from '../testing/list-machine.ts';
+import { ListStateMachine } from '../testing/list-machine.ts';
 import { commandEntry } from '../wire.ts';
 import { AppliedState } from './applied-state.ts';
 import type { LogEntry } from './entry.ts';
@@ -27,7 +27,7 @@ function advanced(applied: AppliedState, log: InMemoryLog, commit = log.lastInde
 
 describe('AppliedState', () => {
   it('applies each committed entry once and in order', () => {
-    const list = new ListMachine();
+    const list = new ListStateMachine();
     const watched: string[] = [];
     const watch = (index: number, term: number, command: Uint8Array | undefined): void => {
       watched.push(`${term}/${index} ${command && Buffer.from(command)}`);
@@ -43,7 +43,7 @@ describe('AppliedState', () => {
   });
 
   it('applies a duplicate request once and returns the first result', () => {
-    const list = new ListMachine();
+    const list = new ListStateMachine();
     const applied = new AppliedState(list, 10, undefined);
     const log = logOf(request('a', 'q1'), request('b', 'q2'), request('a', 'q1'));
     expect(advanced(applied, log)).toEqual(['1:0', '2:1', '3 as 1:0']);
@@ -51,26 +51,26 @@ describe('AppliedState', () => {
   });
 
   it('does not deduplicate commands without a request id', () => {
-    const list = new ListMachine();
+    const list = new ListStateMachine();
     advanced(new AppliedState(list, 10, undefined), logOf(parseEntry('1a'), parseEntry('1a')));
     expect(list.texts).toEqual(['a', 'a']);
   });
 
   it('restores the state and the deduplication table from a snapshot', () => {
-    const applied = new AppliedState(new ListMachine(), 10, undefined);
+    const applied = new AppliedState(new ListStateMachine(), 10, undefined);
     const log = logOf(request('a', 'q1'), request('a', 'q1'));
     advanced(applied, log, 1);
     const { state, requests } = applied.snapshot();
-    const list = new ListMachine();
+    const list = new ListStateMachine();
     const again = new AppliedState(list, 10, undefined);
-    again.restore(1, { state: chunksOf(state), requests: chunksOf(requests) });
+    again.restore(1, { state: collectChunks(state), requests: collectChunks(requests) });
     expect(again.index).toBe(1);
     expect(advanced(again, log)).toEqual(['2 as 1:0']);
     expect(list.texts).toEqual(['a']);
   });
 
   it('throws when a result exceeds 64 KiB', () => {
-    const list = new ListMachine();
+    const list = new ListStateMachine();
     list.apply = () => new Uint8Array(limits.resultBytesMax + 1);
     const applied = new AppliedState(list, 10, undefined);
     expect(() => advanced(applied, logOf(parseEntry('1a')))).toThrow('a result is at most 64 KiB long');

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
-import { CoreNetwork, decodeMessageInFlight, type MessageInFlight } from '../testing/core-network.ts';
+import { decodeMessageInFlight, ManualRaftNetwork, type MessageInFlight } from '../testing/core-network.ts';
 import { formatLog } from '../testing/entries.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 /** Returns a network in which every replica knows r3 as the leader. */
-function led(options?: ConstructorParameters<typeof CoreNetwork>[1]): CoreNetwork {
-  const network = CoreNetwork.ready(three, options);
+function led(options?: ConstructorParameters<typeof ManualRaftNetwork>[1]): ManualRaftNetwork {
+  const network = ManualRaftNetwork.ready(three, options);
   network.elect('r3');
   network.settle();
   return network;
@@ -21,7 +21,7 @@ function kindsOf(parcels: readonly MessageInFlight[]): (RaftMessage['kind'] | un
 describe('a term', () => {
   it('a candidate that loses an election does not commit its uncommitted entries', () => {
     const five = [...three, 'r4', 'r5'];
-    const network = CoreNetwork.ready(five, { buffers: { batchBytesMax: 1 } });
+    const network = ManualRaftNetwork.ready(five, { buffers: { batchBytesMax: 1 } });
     network.elect('r5');
     network.settle();
     // r1 alone has x and y.
@@ -68,7 +68,7 @@ describe('a term', () => {
 
 describe('a vote', () => {
   it('a vote is sent only once it is durable', () => {
-    const network = CoreNetwork.ready(three);
+    const network = ManualRaftNetwork.ready(three);
     network.stand('r3');
     while (kindsOf(network.parcels)[0] !== undefined) {
       const parcel = network.parcels.shift() as MessageInFlight;
@@ -134,7 +134,7 @@ describe('a leader', () => {
   });
 
   it('a leader commits alone in a single-replica cluster', () => {
-    const network = CoreNetwork.ready(['r1']);
+    const network = ManualRaftNetwork.ready(['r1']);
     network.elect('r1');
     network.propose('r1', 'x');
     expect(network.answers.get('x')).toBeUndefined();
@@ -147,7 +147,7 @@ describe('a leader', () => {
 
 describe('a snapshot from the leader', () => {
   /** Returns a network in which r1 lacks entries that r3 has already compacted. */
-  function lagging(): CoreNetwork {
+  function lagging(): ManualRaftNetwork {
     const network = led({ buffers: { trailingEntriesMax: 0 } });
     network.isolate('r1');
     for (const text of ['a', 'b', 'c']) network.propose('r3', text);

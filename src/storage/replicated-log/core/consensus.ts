@@ -6,7 +6,7 @@ import type { Change, ElectionCause, Proposal, ReceivedSnapshot, RequestToken } 
 import { type AppendMessage, handleAppend } from './follower.ts';
 import { LeaderTerm, type LeaderTermOptions } from './leader-term.ts';
 
-export type Role = 'follower' | 'candidate' | 'leader';
+export type RaftRole = 'follower' | 'candidate' | 'leader';
 
 export interface ConsensusOptions extends LeaderTermOptions {
   readonly election: Election;
@@ -18,10 +18,10 @@ export interface ConsensusOptions extends LeaderTermOptions {
  * Roles and terms (Raft, 5.1, 5.2, figure 4). A replica that sees a later term becomes a follower in it, and
  * a term has at most one leader.
  */
-export class Consensus {
+export class RaftRoleMachine {
   readonly #options: ConsensusOptions;
   /** A candidate begins with a pre-vote. */
-  #role: Role = 'follower';
+  #role: RaftRole = 'follower';
   #isPreVote = false;
   #lead: LeaderTerm | undefined;
   #leader: Member | undefined;
@@ -38,7 +38,7 @@ export class Consensus {
     this.#options = options;
   }
 
-  get role(): Role {
+  get role(): RaftRole {
     return this.#role;
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
-import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import { parseEntries, votersWithIds } from '../testing/entries.ts';
 import { Election } from './election.ts';
@@ -21,7 +21,7 @@ const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs, lo
 
 describe('an election', () => {
   it('an election times out in a separate window for each replica, highest id first', () => {
-    forSeeds(50, (prng) => {
+    forEachSeed(50, (prng) => {
       for (const [rank, id] of [3, 2, 1].entries()) {
         const { election } = electionOf(id, { seed: prng.u32() });
         expect(election.atMs).toBe(Number.POSITIVE_INFINITY);

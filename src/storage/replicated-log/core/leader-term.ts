@@ -3,11 +3,11 @@ import type { RaftMessage } from '../messages.ts';
 import type { AppliedState } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { Change, Proposal, RequestToken } from './events.ts';
-import { Leadership } from './leadership.ts';
+import { LeaderReplication } from './leadership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import type { EffectOutbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
-import { Reconfiguration } from './reconfiguration.ts';
+import { MembershipChanger } from './reconfiguration.ts';
 
 export interface LeaderTermOptions {
   readonly state: PersistentState;
@@ -19,9 +19,9 @@ export interface LeaderTermOptions {
 /** One term as leader: it handles proposals, reads and membership changes until it steps down. */
 export class LeaderTerm {
   readonly #options: LeaderTermOptions;
-  readonly #leadership: Leadership;
+  readonly #leadership: LeaderReplication;
   readonly #handover: LeadershipTransfer;
-  readonly #reconfiguration: Reconfiguration;
+  readonly #reconfiguration: MembershipChanger;
   #heartbeatAtMs: number;
   #checkAtMs: number;
   #refusing: 'full' | 'busy' | undefined;
@@ -30,9 +30,9 @@ export class LeaderTerm {
     const { state, outbox } = options;
     this.#options = options;
     this.#refusing = refusing;
-    this.#leadership = new Leadership(options);
+    this.#leadership = new LeaderReplication(options);
     this.#handover = new LeadershipTransfer(this.#leadership, outbox);
-    this.#reconfiguration = new Reconfiguration(state, this.#leadership, outbox);
+    this.#reconfiguration = new MembershipChanger(state, this.#leadership, outbox);
     this.#heartbeatAtMs = outbox.nowMs;
     this.#checkAtMs = outbox.nowMs + limits.electionMs;
   }

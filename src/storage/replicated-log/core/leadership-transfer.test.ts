@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { CoreNetwork } from '../testing/core-network.ts';
+import { ManualRaftNetwork } from '../testing/core-network.ts';
 
 /** r1 leads; all others are up, and have just been linked. */
-function led(size = 3): CoreNetwork {
-  const network = CoreNetwork.ready(Array.from({ length: size }, (_, index) => `r${index + 1}`));
+function led(size = 3): ManualRaftNetwork {
+  const network = ManualRaftNetwork.ready(Array.from({ length: size }, (_, index) => `r${index + 1}`));
   network.elect('r1');
   network.settle();
   return network;
 }
 
-function isInProgress(network: CoreNetwork): boolean {
+function isInProgress(network: ManualRaftNetwork): boolean {
   return network.reports.some(({ type }) => type === 'handover');
 }
 
 /** Runs until a leadership transfer has begun and its messages are in flight. */
-function untilBegun(network: CoreNetwork): void {
+function untilBegun(network: ManualRaftNetwork): void {
   for (let wakes = 0; wakes < 200 && !isInProgress(network); wakes++) {
     network.settle();
     network.wake('r1');
@@ -44,7 +44,7 @@ describe('leadership', () => {
   });
 
   it("leadership moves to a lower id when the leader's disk is full", () => {
-    const network = CoreNetwork.ready(['r1', 'r2', 'r3']);
+    const network = ManualRaftNetwork.ready(['r1', 'r2', 'r3']);
     network.elect('r3');
     network.pass(limits.steadyMs);
     network.do('r3', { type: 'disk', refusing: 'full' });

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import type { Seat } from './entry.ts';
 import type { Proposal } from './events.ts';
-import type { Leadership } from './leadership.ts';
+import type { LeaderReplication } from './leadership.ts';
 import type { EffectOutbox } from './outbox.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { EffectOutbox } from './outbox.ts';
  * or away from a full disk. Proposals wait meanwhile, and the successor then campaigns at once.
  */
 export class LeadershipTransfer {
-  readonly #leadership: Leadership;
+  readonly #leadership: LeaderReplication;
   readonly #outbox: EffectOutbox;
   readonly #term: number;
   #to: Seat | undefined;
@@ -21,7 +21,7 @@ export class LeadershipTransfer {
   /** Replicas that did not complete a transfer. Others are tried before them. */
   readonly #failedTargets = new Set<number>();
 
-  constructor(leadership: Leadership, outbox: EffectOutbox) {
+  constructor(leadership: LeaderReplication, outbox: EffectOutbox) {
     this.#leadership = leadership;
     this.#outbox = outbox;
     this.#term = leadership.term;

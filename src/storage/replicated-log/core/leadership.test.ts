@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { CoreNetwork, decodeMessageInFlight, type MessageInFlight } from '../testing/core-network.ts';
+import { decodeMessageInFlight, ManualRaftNetwork, type MessageInFlight } from '../testing/core-network.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-function led(options?: ConstructorParameters<typeof CoreNetwork>[1]): CoreNetwork {
-  const network = CoreNetwork.ready(three, options);
+function led(options?: ConstructorParameters<typeof ManualRaftNetwork>[1]): ManualRaftNetwork {
+  const network = ManualRaftNetwork.ready(three, options);
   network.elect('r3');
   network.settle();
   return network;
 }
 
-function deliverAll(network: CoreNetwork, from: string, to: string): void {
+function deliverAll(network: ManualRaftNetwork, from: string, to: string): void {
   for (const parcel of network.take(from, to)) network.deliver(parcel);
 }
 
@@ -75,7 +75,7 @@ describe('a leader', () => {
   ])(
     'refuses a proposal as busy while too many %s are in flight',
     (_, most, bytes) => {
-      const network = CoreNetwork.ready(['r1']);
+      const network = ManualRaftNetwork.ready(['r1']);
       network.elect('r1');
       network.settle();
       const propose = (requester: string): void => {

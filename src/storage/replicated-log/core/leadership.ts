@@ -15,7 +15,7 @@ interface Read {
   readonly round: number;
 }
 
-export interface LeadershipOptions {
+export interface LeaderReplicationOptions {
   readonly state: PersistentState;
   readonly outbox: EffectOutbox;
   readonly buffers: LogBuffers;
@@ -26,9 +26,9 @@ export interface LeadershipOptions {
  * index. It counts its own copy only once that is durable (thesis, 10.2.1), and commits only entries of its
  * own term; earlier ones commit with them (Raft, figure 8).
  */
-export class Leadership {
+export class LeaderReplication {
   readonly term: number;
-  readonly #options: LeadershipOptions;
+  readonly #options: LeaderReplicationOptions;
   readonly #progress = new Map<number, FollowerProgress>();
   readonly #requesters = new Map<number, RequestToken>();
   readonly #reads: Read[] = [];
@@ -40,7 +40,7 @@ export class Leadership {
   #round = 0;
   #isRoundDue = false;
 
-  constructor(options: LeadershipOptions) {
+  constructor(options: LeaderReplicationOptions) {
     const { state } = options;
     this.#options = options;
     this.term = state.term;

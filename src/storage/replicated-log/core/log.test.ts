@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { formatEntry, formatLog, parseEntries, parseEntry } from '../testing/entries.ts';
 import { InMemoryLog } from './log.ts';
 
@@ -20,7 +20,7 @@ function bytesBehind(model: Model, index: number): number {
 
 describe('a log', () => {
   it('matches an array model under random appends, truncations and compactions', () => {
-    forSeeds(20, (prng) => {
+    forEachSeed(20, (prng) => {
       const log = new InMemoryLog();
       // The first element represents the base.
       const model = [{ term: 0, word: '', bytes: 0 }];

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { votersWithIds } from '../testing/entries.ts';
-import { Membership } from './membership.ts';
+import { RaftMembership } from './membership.ts';
 
 const withLearner = [...votersWithIds(1, 2), { id: 3, address: 'r3', isVoter: false }];
 
 describe('Membership', () => {
   it('follows the latest configuration entry and reverts when it is truncated', () => {
-    const membership = new Membership(votersWithIds(1));
+    const membership = new RaftMembership(votersWithIds(1));
     membership.change(3, votersWithIds(1, 2));
     membership.change(7, votersWithIds(1, 2, 3));
     expect([membership.index, membership.seats]).toEqual([7, votersWithIds(1, 2, 3)]);
@@ -20,7 +20,7 @@ describe('Membership', () => {
   });
 
   it('returns the configuration at any index still in the log', () => {
-    const membership = new Membership(votersWithIds(1));
+    const membership = new RaftMembership(votersWithIds(1));
     membership.change(3, votersWithIds(1, 2));
     membership.change(7, votersWithIds(1, 2, 3));
     expect([2, 3, 6, 7, 99].map((index) => membership.seatsAt(index).length)).toEqual([1, 2, 2, 3, 3]);
@@ -32,7 +32,7 @@ describe('Membership', () => {
   });
 
   it('resets to the configuration of a snapshot', () => {
-    const membership = new Membership(votersWithIds(1));
+    const membership = new RaftMembership(votersWithIds(1));
     membership.change(3, votersWithIds(1, 2));
     membership.reset(50, votersWithIds(4, 5));
     expect([membership.index, membership.seats]).toEqual([50, votersWithIds(4, 5)]);
@@ -41,7 +41,7 @@ describe('Membership', () => {
   });
 
   it('excludes learners from majorities', () => {
-    const membership = new Membership(withLearner);
+    const membership = new RaftMembership(withLearner);
     expect(membership.voters).toEqual(votersWithIds(1, 2));
     expect([1, 3, 9].map((id) => membership.isVoter(id))).toEqual([true, false, false]);
     expect(membership.isMajority(({ id }) => id !== 2)).toBe(false);
@@ -50,15 +50,15 @@ describe('Membership', () => {
   });
 
   it('finds a member by id and by address', () => {
-    const membership = new Membership(withLearner);
+    const membership = new RaftMembership(withLearner);
     expect(membership.seatOf(2)).toBe(membership.at('r2'));
     expect([membership.seatOf(4), membership.at('r4')]).toEqual([undefined, undefined]);
   });
 
   it('computes the highest value that a majority has reached', () => {
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const ids = Array.from({ length: 1 + prng.below(7) }, (_, index) => index + 1);
-      const membership = new Membership(votersWithIds(...ids));
+      const membership = new RaftMembership(votersWithIds(...ids));
       const reached = new Map(ids.map((id) => [id, prng.below(10)]));
       const most = membership.reachedByMajority(({ id }) => reached.get(id) ?? 0);
       const have = (number: number): boolean =>
@@ -68,7 +68,7 @@ describe('Membership', () => {
   });
 
   it('has no majority when it is empty', () => {
-    const membership = new Membership([]);
+    const membership = new RaftMembership([]);
     expect(membership.isMajority(() => true)).toBe(false);
     expect(membership.reachedByMajority(() => 5)).toBe(0);
   });

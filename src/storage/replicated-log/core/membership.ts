@@ -6,7 +6,7 @@ import type { Member, Seat } from './entry.ts';
  * not (thesis, 4.1). Only one change is made at a time, so any majority before it and any majority after it
  * share a member.
  */
-export class Membership {
+export class RaftMembership {
   /** The configurations in index order. The first is at or before the log's base. */
   #history: { readonly index: number; readonly seats: readonly Seat[] }[];
   /**

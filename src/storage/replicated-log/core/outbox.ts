@@ -1,6 +1,6 @@
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { encodeMessage, messageKinds, type RaftMessage } from '../messages.ts';
+import { encodeMessage, type RaftMessage, raftMessageKinds } from '../messages.ts';
 import type { Member } from './entry.ts';
 import type { ReplicaEffect, Report } from './events.ts';
 import type { PersistentState } from './persistent-state.ts';
@@ -41,7 +41,7 @@ export class EffectOutbox {
   send(to: string, message: RaftMessage): void {
     if (!this.linked.has(to)) return;
     const payload = encodeMessage(message, must(this.#state, 'whose outbox this is'));
-    this.#effects.push({ type: 'send', to, kind: messageKinds[message.kind], payload });
+    this.#effects.push({ type: 'send', to, kind: raftMessageKinds[message.kind], payload });
   }
 
   /**

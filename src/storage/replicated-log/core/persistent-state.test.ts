@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../foundation/std/index.ts';
-import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { decodeRecord, type LogRecord } from '../records.ts';
 import { formatEntry, formatLog, parseEntries, parseEntry, votersWithIds } from '../testing/entries.ts';
 import { membersEntry } from '../wire.ts';
@@ -31,7 +31,7 @@ function shown(record: LogRecord | undefined): string {
 
 describe('PersistentState', () => {
   it('the state is restored exactly by replaying its journal', () => {
-    forSeeds(100, (prng) => {
+    forEachSeed(100, (prng) => {
       const { state, records } = fresh(1 + prng.below(50));
       state.begin();
       for (let step = 0; step < 60; step++) {

@@ -4,7 +4,7 @@ import type { TermAndVote } from './ballot.ts';
 import type { LogEntry, LogPosition, Seat } from './entry.ts';
 import { InMemoryLog } from './log.ts';
 import { PeerDurableCounts } from './marks.ts';
-import { Membership } from './membership.ts';
+import { RaftMembership } from './membership.ts';
 
 export interface PersistentStateOptions {
   readonly id: number;
@@ -22,7 +22,7 @@ export interface PersistentStateOptions {
 export class PersistentState {
   readonly id: number;
   readonly log = new InMemoryLog();
-  readonly membership: Membership;
+  readonly membership: RaftMembership;
   marks = new PeerDurableCounts();
   readonly #options: PersistentStateOptions;
   #ballot: TermAndVote = { term: 0, vote: undefined };
@@ -40,7 +40,7 @@ export class PersistentState {
   constructor(options: PersistentStateOptions) {
     this.id = options.id;
     this.#options = options;
-    this.membership = new Membership(options.seats);
+    this.membership = new RaftMembership(options.seats);
   }
 
   get ballot(): TermAndVote {

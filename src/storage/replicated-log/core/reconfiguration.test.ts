@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { CoreNetwork } from '../testing/core-network.ts';
+import { ManualRaftNetwork } from '../testing/core-network.ts';
 import { formatLog } from '../testing/entries.ts';
 
-function led(size = 3): CoreNetwork {
-  const network = CoreNetwork.ready(Array.from({ length: size }, (_, index) => `r${index + 1}`));
+function led(size = 3): ManualRaftNetwork {
+  const network = ManualRaftNetwork.ready(Array.from({ length: size }, (_, index) => `r${index + 1}`));
   network.elect(`r${size}`);
   network.settle();
   return network;
 }
 
-function idsAt(network: CoreNetwork, address: string): string {
+function idsAt(network: ManualRaftNetwork, address: string): string {
   const { seats } = network.replica(address).state.membership;
   return seats.map(({ id, isVoter }) => `${id}${isVoter ? '' : ' learns'}`).join(', ');
 }
 
-function add(network: CoreNetwork, id: number): void {
+function add(network: ManualRaftNetwork, id: number): void {
   network.start(`r${id}`);
   network.settle();
   network.change(`r${id - 1}`, { kind: 'add', id, address: `r${id}` });

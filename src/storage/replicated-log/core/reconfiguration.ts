@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { isMemberId, type Seat } from './entry.ts';
 import type { Change, ChangeResult, RequestToken } from './events.ts';
-import type { Leadership } from './leadership.ts';
+import type { LeaderReplication } from './leadership.ts';
 import type { EffectOutbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 
@@ -10,13 +10,13 @@ import type { PersistentState } from './persistent-state.ts';
  * with the committed entries, and then becomes a voter (4.2.1). No change begins before an entry of the
  * current term is committed (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
  */
-export class Reconfiguration {
+export class MembershipChanger {
   readonly #state: PersistentState;
-  readonly #leadership: Leadership;
+  readonly #leadership: LeaderReplication;
   readonly #outbox: EffectOutbox;
   #pending: { readonly requester: RequestToken; readonly change: Change } | undefined;
 
-  constructor(state: PersistentState, leadership: Leadership, outbox: EffectOutbox) {
+  constructor(state: PersistentState, leadership: LeaderReplication, outbox: EffectOutbox) {
     this.#state = state;
     this.#leadership = leadership;
     this.#outbox = outbox;

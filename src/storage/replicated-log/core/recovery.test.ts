@@ -1,26 +1,26 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { CoreNetwork } from '../testing/core-network.ts';
+import { ManualRaftNetwork } from '../testing/core-network.ts';
 import { formatLog } from '../testing/entries.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 /** Returns a network in which r3 leads, x is committed everywhere and the marks are persisted. */
-function begun(addresses: readonly string[] = three): CoreNetwork {
-  const network = CoreNetwork.ready(addresses);
+function begun(addresses: readonly string[] = three): ManualRaftNetwork {
+  const network = ManualRaftNetwork.ready(addresses);
   network.elect('r3');
   network.propose('r3', 'x');
   network.pass(300);
   return network;
 }
 
-function doubtsOf(network: CoreNetwork, address: string): string[] {
+function doubtsOf(network: ManualRaftNetwork, address: string): string[] {
   return network.reports.flatMap((report) =>
     report.type === 'doubt' && report.at === address ? [report.why] : [],
   );
 }
 
-function isBack(network: CoreNetwork, address: string): boolean {
+function isBack(network: ManualRaftNetwork, address: string): boolean {
   return network.reports.findLast(({ at }) => at === address)?.type !== 'doubt';
 }
 
@@ -161,13 +161,13 @@ it('a replica absent while its peers started a new log stays out until they adop
 
 describe('a new group', () => {
   it('a new group starts as soon as all replicas report empty disks', () => {
-    const network = CoreNetwork.ready(three);
+    const network = ManualRaftNetwork.ready(three);
     expect(network.reports.map(({ type }) => type)).toEqual(['recollected', 'recollected', 'recollected']);
     expect(network.nowMs).toBe(0);
   });
 
   it('a new group starts with only a majority after the first-start timeout', () => {
-    const network = CoreNetwork.ready(three, {}, ['r1', 'r2']);
+    const network = ManualRaftNetwork.ready(three, {}, ['r1', 'r2']);
     network.pass(limits.firstStartPatienceMs - 1);
     expect(network.reports).toEqual([]);
     network.pass(1_000);
@@ -175,7 +175,7 @@ describe('a new group', () => {
   });
 
   it('a new group does not start or busy-loop without a majority', () => {
-    const network = CoreNetwork.ready(three, {}, ['r1']);
+    const network = ManualRaftNetwork.ready(three, {}, ['r1']);
     // This fails if the replica keeps asking to be woken immediately.
     network.pass(2 * limits.firstStartPatienceMs);
     expect(network.reports).toEqual([]);
@@ -186,7 +186,7 @@ describe('a new group', () => {
 });
 
 it('a recovering replica does not busy-loop after a process pause', () => {
-  const network = CoreNetwork.ready(three, {}, ['r1']);
+  const network = ManualRaftNetwork.ready(three, {}, ['r1']);
   network.do('r1', { type: 'paused', pausedMs: 300 });
   network.pass(limits.firstStartPatienceMs - 1);
   expect(network.reports).toEqual([]);

@@ -3,7 +3,7 @@ import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
 import { decodeMessage } from '../messages.ts';
 import { AppliedState, type WatchApplied } from './applied-state.ts';
-import { Consensus, type Role } from './consensus.ts';
+import { type RaftRole, RaftRoleMachine } from './consensus.ts';
 import { Election } from './election.ts';
 import type { Member, Seat } from './entry.ts';
 import type { ReplicaEffect, ReplicaEvent } from './events.ts';
@@ -39,7 +39,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;
   readonly #outbox = new EffectOutbox();
   readonly #election: Election;
-  readonly #consensus: Consensus;
+  readonly #consensus: RaftRoleMachine;
   #recovery: ReplicaRecovery | undefined;
   #isStranger = false;
   #marksAtMs = Number.POSITIVE_INFINITY;
@@ -58,7 +58,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     outbox.belongTo(this.state);
     this.applied = new AppliedState(machine, buffers.requestsMax, options.watch);
     this.#election = new Election(this.state, new Prng(options.seed));
-    this.#consensus = new Consensus({
+    this.#consensus = new RaftRoleMachine({
       state: this.state,
       applied: this.applied,
       outbox,
@@ -68,7 +68,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     });
   }
 
-  get role(): Role {
+  get role(): RaftRole {
     return this.#consensus.role;
   }
 
@@ -277,7 +277,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
 
 /** The last reported status. */
 interface Shown {
-  readonly role: Role;
+  readonly role: RaftRole;
   readonly term: number;
   readonly leader: number | undefined;
   readonly isLeading: boolean;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { forSeeds, randomText } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, randomText } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { chunksOf } from '../testing/core-disk.ts';
+import { collectChunks } from '../testing/core-disk.ts';
 import { DeduplicationTable } from './requests.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -27,7 +27,7 @@ describe('the request deduplication table', () => {
   });
 
   it('keeps its contents and eviction order across a snapshot', () => {
-    forSeeds(50, (prng) => {
+    forEachSeed(50, (prng) => {
       const requests = new DeduplicationTable(20);
       const names = Array.from({ length: 30 }, (_, at) => `${at}${randomText(prng)}`);
       for (const [at, name] of names.entries()) requests.keep(name, at, prng.bytes(prng.below(50)));
@@ -35,7 +35,7 @@ describe('the request deduplication table', () => {
       requests.keep('later', 99, bytes('x'));
       const again = new DeduplicationTable(20);
       again.keep('before', 1, bytes('y'));
-      again.restore(chunksOf(next));
+      again.restore(collectChunks(next));
       again.keep('later', 99, bytes('x'));
       for (const name of [...names, 'later', 'before']) {
         expect(textOf(again, name)).toEqual(textOf(requests, name));
@@ -46,7 +46,7 @@ describe('the request deduplication table', () => {
   it('splits a large snapshot into bounded chunks', () => {
     const requests = new DeduplicationTable(limits.requestsMax);
     for (let at = 0; at < 10; at++) requests.keep(`q${at}`, at, new Uint8Array(limits.resultBytesMax));
-    const chunks = chunksOf(requests.snapshot());
+    const chunks = collectChunks(requests.snapshot());
     expect(chunks.length).toBeGreaterThan(2);
     for (const chunk of chunks) {
       expect(chunk.byteLength).toBeLessThan(limits.batchBytesMax + limits.resultBytesMax + 1_000);

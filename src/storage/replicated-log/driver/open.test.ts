@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { createSimulation, type SimulatedHost } from '../../../verification/simulator/index.ts';
 import { openJournal } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
-import { Cluster } from '../testing/cluster.ts';
-import { ListMachine } from '../testing/list-machine.ts';
+import { RaftTestCluster } from '../testing/cluster.ts';
+import { ListStateMachine } from '../testing/list-machine.ts';
 import { openReplicatedLog } from './open.ts';
 
 /** Lists a folder on a host's disk. */
-function namesIn(cluster: Cluster, name: string, folder: string): readonly string[] {
+function namesIn(cluster: RaftTestCluster, name: string, folder: string): readonly string[] {
   let names: readonly string[] | undefined;
   cluster.host(name).disk.list(folder, (listed) => {
     names = listed.ok ? listed.value : [];
@@ -17,7 +17,7 @@ function namesIn(cluster: Cluster, name: string, folder: string): readonly strin
 }
 
 /** Overwrites every segment and snapshot of a journal with `bytes` at offset `at`. */
-function overwrite(cluster: Cluster, name: string, at: number, bytes: Uint8Array): void {
+function overwrite(cluster: RaftTestCluster, name: string, at: number, bytes: Uint8Array): void {
   const files = namesIn(cluster, name, '/data/log').filter((file) => file !== 'lock');
   let left = files.length;
   const { disk } = cluster.host(name);
@@ -31,7 +31,7 @@ function overwrite(cluster: Cluster, name: string, at: number, bytes: Uint8Array
 }
 
 /** Writes a journal with one record. */
-function writeJournal(cluster: Cluster, name: string, record: Uint8Array): void {
+function writeJournal(cluster: RaftTestCluster, name: string, record: Uint8Array): void {
   const { disk, clock } = cluster.host(name);
   const fatal = (failure: { readonly message: string }): never => {
     throw new Error(failure.message);
@@ -46,7 +46,7 @@ function writeJournal(cluster: Cluster, name: string, record: Uint8Array): void 
   cluster.until(() => isClosed, 'the journal is written');
 }
 
-function close(cluster: Cluster, name: string): void {
+function close(cluster: RaftTestCluster, name: string): void {
   let isClosed = false;
   cluster.log(name).close(() => {
     isClosed = true;
@@ -56,7 +56,7 @@ function close(cluster: Cluster, name: string): void {
 
 describe('a starting replica', () => {
   it('creates a log on an empty disk and recovers it after a restart', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = RaftTestCluster.ready(3);
     expect(cluster.propose('n3', 'x')).toMatchObject({ kind: 'applied', index: 2 });
     for (const name of cluster.names) cluster.crash(name);
     for (const name of cluster.names) cluster.restart(name);
@@ -67,7 +67,7 @@ describe('a starting replica', () => {
   });
 
   it('refuses the journal of another replica', () => {
-    const cluster = Cluster.ready(1);
+    const cluster = RaftTestCluster.ready(1);
     cluster.crash('n1');
     cluster.host('n1').restart();
     cluster.until(() => cluster.problem('n1') === undefined, 'its own is opened');
@@ -79,7 +79,7 @@ describe('a starting replica', () => {
   });
 
   it('persists a recovery marker on corruption and rejoins once all peers have responded', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = RaftTestCluster.ready(3);
     for (let at = 0; at < 20; at++) cluster.propose('n3', `x${at}`);
     cluster.untilEqual();
     cluster.simulation.runFor(1_000);
@@ -99,7 +99,7 @@ describe('a starting replica', () => {
 
   it('moves an unreadable journal aside and recovers from its peers', () => {
     const log = { buffers: { journalBytesMin: 1_000 } };
-    const cluster = Cluster.ready(3, { log });
+    const cluster = RaftTestCluster.ready(3, { log });
     for (let at = 0; at < 20; at++) cluster.propose('n3', 'x'.repeat(200));
     cluster.untilEqual();
     cluster.until(() => cluster.eventsOf('n1', 'snapshot').length > 0, 'its journal is cut short');
@@ -114,7 +114,7 @@ describe('a starting replica', () => {
   });
 
   it('uses the configured peer addresses instead of those in its snapshot', () => {
-    const cluster = Cluster.ready(3, { log: { buffers: { journalBytesMin: 1_000 } } });
+    const cluster = RaftTestCluster.ready(3, { log: { buffers: { journalBytesMin: 1_000 } } });
     for (let at = 0; at < 20; at++) cluster.propose('n3', 'x'.repeat(200));
     cluster.untilEqual();
     cluster.until(
@@ -129,7 +129,7 @@ describe('a starting replica', () => {
   });
 
   it('refuses a journal written by a newer version and explains what to do', () => {
-    const cluster = new Cluster(0);
+    const cluster = new RaftTestCluster(0);
     writeJournal(cluster, 'n1', Buffer.from('010201', 'hex'));
     cluster.boot('n1');
     expect(cluster.problem('n1')).toMatch(
@@ -158,7 +158,7 @@ describe('a member list', () => {
       id: 1,
       members,
       folder: undefined,
-      machine: new ListMachine(),
+      machine: new ListStateMachine(),
       fatal: () => {},
     };
     expect(() => openReplicatedLog(options, () => {})).toThrow(/^The members of a log are up to 15/);

@@ -11,7 +11,7 @@ import {
 } from '../../../network/link/index.ts';
 import type { ReplicaEvent } from '../core/events.ts';
 import { limits } from '../limits.ts';
-import { messageKinds, snapshotStream } from '../messages.ts';
+import { raftMessageKinds, snapshotStreamKind } from '../messages.ts';
 import { SnapshotReader } from '../snapshot.ts';
 
 type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
@@ -64,7 +64,7 @@ export class PeerLinks {
             dispatch({ type: 'message', from, kind, payload: Buffer.copyBytesFrom(payload) }),
           ),
         stream: (link, kind, head, stream) =>
-          kind === snapshotStream ? this.#receive(link.address, head, stream) : undefined,
+          kind === snapshotStreamKind ? this.#receive(link.address, head, stream) : undefined,
       },
     });
   }
@@ -89,8 +89,8 @@ export class PeerLinks {
   send(to: string, kind: number, payload: Uint8Array): void {
     const link = this.#up.get(to);
     const { traces } = this.#options;
-    const traceparent = kind === messageKinds.append ? traces.send() : undefined;
-    if (kind === messageKinds.appended) traces.answered(to);
+    const traceparent = kind === raftMessageKinds.append ? traces.send() : undefined;
+    if (kind === raftMessageKinds.appended) traces.answered(to);
     if (link === undefined || link.send(kind, payload, traceparent)) return;
     link.close();
     if (this.#dialled.delete(to)) this.#dialled.set(to, this.#links.connect(to));
@@ -108,7 +108,7 @@ export class PeerLinks {
     head.varint(term);
     const done = (): void => dispatch({ type: 'snapshot-sent', to });
     const sender = new ChunkSender({ clock: host.clock, next, stallMs: limits.snapshotStallMs, done });
-    sender.start(this.#up.get(to), snapshotStream, head.take());
+    sender.start(this.#up.get(to), snapshotStreamKind, head.take());
   }
 
   close(done: () => void): void {

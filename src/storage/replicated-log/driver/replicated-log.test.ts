@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { calm } from '../../../verification/simulator/index.ts';
 import type { JournalEvent } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
-import { Cluster } from '../testing/cluster.ts';
+import { RaftTestCluster } from '../testing/cluster.ts';
 import type { LogEvent } from './replicated-log.ts';
 
 describe('a replicated log', () => {
   it('accepts commands at the leader, and followers name the leader', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = RaftTestCluster.ready(3);
     const answer = cluster.propose('n3', 'x', 'q1');
     expect(answer).toEqual({ kind: 'applied', index: 2, result: Buffer.from('0') });
     expect(cluster.propose('n3', 'x', 'q1')).toMatchObject({ result: Buffer.from('0') });
@@ -25,7 +25,7 @@ describe('a replicated log', () => {
   });
 
   it('elects a new leader after a crash and keeps all acknowledged commands', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = RaftTestCluster.ready(3);
     cluster.propose('n3', 'x');
     cluster.crash('n3');
     const beganMs = cluster.simulation.nowMs;
@@ -39,7 +39,7 @@ describe('a replicated log', () => {
   });
 
   it('reports every change of leader to the application', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = RaftTestCluster.ready(3);
     expect(cluster.statuses.at(-1)).toMatchObject({ leader: { id: 3 } });
     cluster.crash('n3');
     cluster.leader();
@@ -49,7 +49,7 @@ describe('a replicated log', () => {
   it("reports each follower's lag to its observer, only when it changes", () => {
     const heard: (LogEvent | JournalEvent)[] = [];
     const observe = (event: LogEvent | JournalEvent): void => void heard.push(event);
-    const cluster = Cluster.ready(3, { log: { observe } });
+    const cluster = RaftTestCluster.ready(3, { log: { observe } });
     const lagOf = (id: number): number | undefined => {
       const last = heard.findLast((event) => event.type === 'progress' && event.status.role === 'leader');
       return last?.type === 'progress' ? last.lags.find((lag) => lag.id === id)?.entries : undefined;
@@ -67,7 +67,7 @@ describe('a replicated log', () => {
   });
 
   it('works with a single replica, including after a restart', () => {
-    const cluster = Cluster.ready(1);
+    const cluster = RaftTestCluster.ready(1);
     expect(cluster.propose('n1', 'x')).toMatchObject({ kind: 'applied' });
     expect(cluster.read('n1')).toBe('ready');
     cluster.restart('n1');
@@ -76,7 +76,7 @@ describe('a replicated log', () => {
   });
 
   it('throws on an oversized command or request id', () => {
-    const cluster = Cluster.ready(1);
+    const cluster = RaftTestCluster.ready(1);
     const propose = (bytes: number, request: string): void =>
       cluster.log('n1').propose(new Uint8Array(bytes), () => {}, request);
     propose(limits.commandBytesMax, 'q'.repeat(limits.requestCharactersMax));
@@ -85,7 +85,7 @@ describe('a replicated log', () => {
   });
 
   it('refuses proposals beyond its limit as busy', () => {
-    const cluster = Cluster.ready(1);
+    const cluster = RaftTestCluster.ready(1);
     const answers: string[] = [];
     for (let at = 0; at <= limits.proposalsMax; at++) {
       cluster.log('n1').propose(Buffer.from('x'), (answer) => answers.push(answer.kind));
@@ -98,7 +98,7 @@ describe('a replicated log', () => {
 
 describe('an in-memory log', () => {
   it('an in-memory log recovers its state from its peers after a restart', () => {
-    const cluster = Cluster.ready(3, { log: { folder: undefined } });
+    const cluster = RaftTestCluster.ready(3, { log: { folder: undefined } });
     cluster.propose('n3', 'x');
     cluster.restart('n1');
     cluster.untilEqual();
@@ -107,7 +107,7 @@ describe('an in-memory log', () => {
 
   it('an in-memory log discards old entries', () => {
     const log = { folder: undefined, buffers: { trailingEntriesMax: 10 } };
-    const cluster = Cluster.ready(1, { log });
+    const cluster = RaftTestCluster.ready(1, { log });
     for (let at = 0; at < 30; at++) cluster.propose('n1', 'x');
     cluster.simulation.runFor(1_000);
     expect(cluster.log('n1').replica.state.log.base.index).toBeGreaterThan(15);
@@ -118,8 +118,8 @@ describe('a follower that lags', () => {
   const log = { buffers: { journalBytesMin: 2_000, trailingEntriesMax: 5 } };
 
   /** Returns a cluster in which n1 is down and the others have compacted the entries that it lacks. */
-  function lagging(text = 'x'.repeat(100)): Cluster {
-    const cluster = Cluster.ready(3, { log });
+  function lagging(text = 'x'.repeat(100)): RaftTestCluster {
+    const cluster = RaftTestCluster.ready(3, { log });
     cluster.crash('n1');
     for (let at = 0; at < 60; at++) cluster.propose('n3', `${at} ${text}`);
     const { state } = cluster.log('n3').replica;
@@ -161,7 +161,7 @@ describe('a full disk', () => {
   const profile = { ...calm, disk: { ...calm.disk, latencyMsMax: 0.1 } };
 
   /** Proposes until a proposal fails, and returns the reason, or `applied` if none does. */
-  function fill(cluster: Cluster, name: string): string {
+  function fill(cluster: RaftTestCluster, name: string): string {
     for (let at = 0; at < 15; at++) {
       const answer = cluster.propose(name, 'x'.repeat(20_000));
       if (answer.kind !== 'applied') return answer.kind === 'refused' ? answer.why : answer.kind;
@@ -170,7 +170,7 @@ describe('a full disk', () => {
   }
 
   it('a full disk makes the leader refuse commands and hand over until space is freed', () => {
-    const cluster = Cluster.ready(3, { profile });
+    const cluster = RaftTestCluster.ready(3, { profile });
     cluster.simulation.runFor(limits.steadyMs);
     cluster.host('n3').setDiskFull(true);
     expect(fill(cluster, 'n3')).toBe('full');
@@ -184,7 +184,7 @@ describe('a full disk', () => {
   });
 
   it('a full disk on a follower does not block commits, and the follower catches up later', () => {
-    const cluster = Cluster.ready(3, { profile });
+    const cluster = RaftTestCluster.ready(3, { profile });
     cluster.host('n1').setDiskFull(true);
     expect(fill(cluster, 'n3')).toBe('applied');
     cluster.simulation.runFor(1_000);
@@ -194,7 +194,7 @@ describe('a full disk', () => {
   });
 
   it('a full disk makes a single replica refuse commands until space is freed', () => {
-    const cluster = Cluster.ready(1, { profile });
+    const cluster = RaftTestCluster.ready(1, { profile });
     cluster.host('n1').setDiskFull(true);
     const answers: string[] = [];
     const propose = (): void =>
@@ -212,7 +212,7 @@ describe('a full disk', () => {
 
 describe('membership', () => {
   it('the leader changes the membership while the log keeps accepting commands', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = RaftTestCluster.ready(3);
     cluster.propose('n3', 'x');
     expect(cluster.change('n1', { kind: 'remove', id: 2 })).toMatchObject({ kind: 'not-leader' });
     cluster.boot('n4');
@@ -231,7 +231,7 @@ describe('membership', () => {
   });
 
   it('membership is restored from the log rather than from the startup options', () => {
-    const cluster = Cluster.ready(2);
+    const cluster = RaftTestCluster.ready(2);
     cluster.change('n2', { kind: 'remove', id: 1 });
     cluster.restart('n2');
     cluster.until(() => cluster.isLeading('n2'), 'it leads alone');
@@ -240,7 +240,7 @@ describe('membership', () => {
 
 describe('closing a log', () => {
   it('closing a log releases the folder for reopening despite a pending proposal', () => {
-    const cluster = Cluster.ready(1);
+    const cluster = RaftTestCluster.ready(1);
     cluster.log('n1').propose(Buffer.from('x'), () => {});
     cluster.simulation.runFor(0);
     let isClosed = false;
@@ -253,7 +253,7 @@ describe('closing a log', () => {
   });
 
   it('closing a log lets the other replicas elect a leader within 500 ms', () => {
-    const cluster = Cluster.ready(3);
+    const cluster = RaftTestCluster.ready(3);
     cluster.log('n3').close(() => {});
     cluster.until(() => cluster.isLeading('n2'), 'n2 leads', 500);
   });

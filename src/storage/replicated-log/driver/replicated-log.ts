@@ -15,7 +15,7 @@ import type {
 import type { DiskCondition } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
-import { snapshotOf } from '../snapshot.ts';
+import { createSnapshotSource } from '../snapshot.ts';
 import { type EventWithoutTime, PeerLinks } from './peers.ts';
 import type { RecoveryMarker } from './recovery-marker.ts';
 import { SnapshotScheduler } from './snapshots.ts';
@@ -199,7 +199,7 @@ export class ReplicatedLog {
         this.#peers.sendSnapshot(
           effect.to,
           effect.term,
-          snapshotOf(this.#replica, this.#parts.buffers, false),
+          createSnapshotSource(this.#replica, this.#parts.buffers, false),
         );
         break;
       case 'save-snapshot':

@@ -1,6 +1,6 @@
 import type { Journal } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
-import { snapshotOf } from '../snapshot.ts';
+import { createSnapshotSource } from '../snapshot.ts';
 import type { EventWithoutTime } from './peers.ts';
 import type { LogDependencies } from './replicated-log.ts';
 
@@ -44,7 +44,7 @@ export class SnapshotScheduler {
     const { index } = replica.applied;
     const isSaving = this.#isUnsaved;
     this.#journal.snapshot(
-      () => snapshotOf(replica, buffers, true),
+      () => createSnapshotSource(replica, buffers, true),
       (outcome) => {
         if (!outcome.ok) {
           this.#notBeforeMs = host.clock.nowMs() + limits.shortenRetryMs;

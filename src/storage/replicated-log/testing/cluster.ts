@@ -16,7 +16,7 @@ import {
   type ReplicatedLog,
   type ReplicatedLogOptions,
 } from '../index.ts';
-import { ListMachine } from './list-machine.ts';
+import { ListStateMachine } from './list-machine.ts';
 
 export interface ClusterOptions {
   readonly profile?: FaultProfile;
@@ -32,7 +32,7 @@ export interface ClusterEvent {
 }
 
 /** Replicas of a log on simulated hosts, linked over the simulated network: n1, n2 and so on. */
-export class Cluster {
+export class RaftTestCluster {
   readonly simulation: Simulation;
   readonly names: string[];
   readonly events: ClusterEvent[] = [];
@@ -41,7 +41,7 @@ export class Cluster {
   port = 8111;
   readonly #options: ClusterOptions;
   readonly #opened = new Map<string, OpenedLog>();
-  readonly #lists = new Map<string, ListMachine>();
+  readonly #lists = new Map<string, ListStateMachine>();
 
   constructor(size: number, options: ClusterOptions = {}) {
     this.#options = options;
@@ -51,8 +51,8 @@ export class Cluster {
   }
 
   /** Returns a cluster with a leader, which is the highest id because all replicas start together. */
-  static ready(size: number, options?: ClusterOptions): Cluster {
-    const cluster = new Cluster(size, options);
+  static ready(size: number, options?: ClusterOptions): RaftTestCluster {
+    const cluster = new RaftTestCluster(size, options);
     cluster.until(() => cluster.isLeading(`n${size}`), 'the highest id leads');
     return cluster;
   }
@@ -153,7 +153,7 @@ export class Cluster {
   }
 
   #run(name: string, host: Host, options: Partial<ReplicatedLogOptions>): void {
-    const machine = new ListMachine();
+    const machine = new ListStateMachine();
     this.#lists.set(name, machine);
     this.#opened.delete(name);
     openReplicatedLog(

@@ -2,10 +2,10 @@ import type { DiskCondition } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import type { LogBuffers } from '../limits.ts';
 import { decodeRecord } from '../records.ts';
-import { SnapshotReader, snapshotOf } from '../snapshot.ts';
+import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
 
 /** A core's journal, as the test keeps it: a snapshot, and the records after it. */
-export class CoreDisk {
+export class InMemoryReplicaJournal {
   snapshot: readonly Uint8Array[] = [];
   records: Uint8Array[] = [];
   /** Number of durable records. */
@@ -19,7 +19,7 @@ export class CoreDisk {
 
   /** Compacts the whole journal into a snapshot. */
   shorten(replica: Replica, buffers: LogBuffers): void {
-    this.snapshot = chunksOf(snapshotOf(replica, buffers, true));
+    this.snapshot = collectChunks(createSnapshotSource(replica, buffers, true));
     this.records = [];
     this.durable = 0;
   }
@@ -61,7 +61,7 @@ export class CoreDisk {
   }
 }
 
-export function chunksOf(next: () => Uint8Array | undefined): Uint8Array[] {
+export function collectChunks(next: () => Uint8Array | undefined): Uint8Array[] {
   const chunks: Uint8Array[] = [];
   for (let chunk = next(); chunk !== undefined; chunk = next()) chunks.push(chunk);
   return chunks;

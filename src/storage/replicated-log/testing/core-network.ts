@@ -14,9 +14,9 @@ import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { decodeMessage, type RaftMessage } from '../messages.ts';
 import { encodeRecord, type LogRecord } from '../records.ts';
-import { SnapshotReader, snapshotOf } from '../snapshot.ts';
-import { CoreDisk, chunksOf } from './core-disk.ts';
-import { ListMachine } from './list-machine.ts';
+import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
+import { collectChunks, InMemoryReplicaJournal } from './core-disk.ts';
+import { ListStateMachine } from './list-machine.ts';
 
 export type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
 
@@ -26,7 +26,7 @@ export type MessageInFlight = { readonly from: string; readonly to: string } & (
   | { readonly type: 'snapshot'; readonly received: ReceivedSnapshot }
 );
 
-export interface CoreNetworkOptions {
+export interface ManualRaftNetworkOptions {
   readonly buffers?: Partial<LogBuffers>;
   /** The initial contents of each replica's journal, by address. */
   readonly journals?: Readonly<Record<string, readonly LogRecord[]>>;
@@ -36,7 +36,7 @@ export interface CoreNetworkOptions {
 /** A replica that is up. */
 interface Incarnation {
   readonly replica: Replica;
-  readonly list: ListMachine;
+  readonly list: ListStateMachine;
   readonly step: (event: ReplicaEvent) => void;
 }
 
@@ -44,7 +44,7 @@ interface Incarnation {
  * Replica cores without drivers. The test controls time, the disks and the network: nothing becomes durable
  * or arrives until it says so. Ids follow the order of the addresses, from 1.
  */
-export class CoreNetwork {
+export class ManualRaftNetwork {
   nowMs = 0;
   readonly addresses: string[];
   /** Messages in flight, oldest first. */
@@ -52,15 +52,15 @@ export class CoreNetwork {
   readonly reports: (Report & { readonly at: string })[] = [];
   readonly answers = new Map<RequestToken, ProposalResult | ReadResult | ChangeResult>();
   readonly buffers: LogBuffers;
-  readonly #options: CoreNetworkOptions;
-  readonly #disks = new Map<string, CoreDisk>();
+  readonly #options: ManualRaftNetworkOptions;
+  readonly #disks = new Map<string, InMemoryReplicaJournal>();
   readonly #incarnations = new Map<string, Incarnation>();
   /** Pending disk operations of each replica, other than appends. */
   readonly #pendingDiskWork = new Map<string, ('save-snapshot' | 'note-doubt')[]>();
   readonly #links = new Set<string>();
   readonly #initialSize: number;
 
-  constructor(addresses: readonly string[], options: CoreNetworkOptions = {}) {
+  constructor(addresses: readonly string[], options: ManualRaftNetworkOptions = {}) {
     this.addresses = [...addresses];
     this.#initialSize = addresses.length;
     this.#options = options;
@@ -76,10 +76,10 @@ export class CoreNetwork {
   /** Returns a network whose replicas (all, or the given ones) are up, linked and recovered. */
   static ready(
     addresses: readonly string[],
-    options?: CoreNetworkOptions,
+    options?: ManualRaftNetworkOptions,
     up: readonly string[] = addresses,
-  ): CoreNetwork {
-    const network = new CoreNetwork(addresses, options);
+  ): ManualRaftNetwork {
+    const network = new ManualRaftNetwork(addresses, options);
     for (const address of up) network.start(address);
     network.settle();
     return network;
@@ -97,8 +97,8 @@ export class CoreNetwork {
     return this.#incarnations.has(address);
   }
 
-  disk(address: string): CoreDisk {
-    const disk = this.#disks.get(address) ?? new CoreDisk();
+  disk(address: string): InMemoryReplicaJournal {
+    const disk = this.#disks.get(address) ?? new InMemoryReplicaJournal();
     this.#disks.set(address, disk);
     return disk;
   }
@@ -111,7 +111,7 @@ export class CoreNetwork {
     const { recallPatienceMs = limits.recallPatienceMs } = this.#options;
     if (!this.addresses.includes(address)) this.addresses.push(address);
     const members = this.addresses.slice(0, Math.max(this.#initialSize, this.idOf(address)));
-    const list = new ListMachine();
+    const list = new ListStateMachine();
     const replica = new Replica({
       id: this.idOf(address),
       seats: members.map((member) => ({ id: this.idOf(member), address: member, isVoter: true })),
@@ -191,7 +191,8 @@ export class CoreNetwork {
   snapshotOf(address: string): ReceivedSnapshot {
     const reader = new SnapshotReader();
     const replica = this.replica(address);
-    for (const chunk of chunksOf(snapshotOf(replica, this.buffers, false))) reader.take(chunk);
+    for (const chunk of collectChunks(createSnapshotSource(replica, this.buffers, false)))
+      reader.take(chunk);
     return { term: replica.state.term, head: must(reader.head, 'a whole snapshot'), chunks: reader.chunks };
   }
 

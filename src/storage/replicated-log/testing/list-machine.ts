@@ -1,7 +1,7 @@
 import type { StateMachine } from '../machine.ts';
 
 /** A list to which each command appends its text. The result is the text's index, from 0. */
-export class ListMachine implements StateMachine {
+export class ListStateMachine implements StateMachine {
   texts: string[] = [];
 
   apply(command: Uint8Array): Uint8Array {

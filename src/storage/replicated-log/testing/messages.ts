@@ -1,10 +1,10 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pick, randomNumber } from '../../../foundation/std/testing/index.ts';
 import type { LogPosition } from '../core/entry.ts';
-import { messageKinds, type RaftMessage } from '../messages.ts';
+import { type RaftMessage, raftMessageKinds } from '../messages.ts';
 import { randomEntry, randomMembership } from './entries.ts';
 
-const kinds = Object.keys(messageKinds) as RaftMessage['kind'][];
+const kinds = Object.keys(raftMessageKinds) as RaftMessage['kind'][];
 
 /** Returns a random valid message. */
 export function randomMessage(prng: Prng, kind = pick(prng, kinds)): RaftMessage {

@@ -1,24 +1,24 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { LogEntry, LogPosition } from '../core/entry.ts';
 import type { RaftMessage } from '../messages.ts';
-import { type CoreNetwork, decodeMessageInFlight, type MessageInFlight } from './core-network.ts';
+import { decodeMessageInFlight, type ManualRaftNetwork, type MessageInFlight } from './core-network.ts';
 import { formatEntry } from './entries.ts';
 
 /** Records the messages that replicas exchange as readable text. */
 export class AnnotatedRun {
-  readonly network: CoreNetwork;
+  readonly network: ManualRaftNetwork;
   readonly #lines: string[];
   /** Number of responses printed so far. */
   #printed = 0;
 
   /** `lines` is the text of earlier stories. */
-  constructor(network: CoreNetwork, title: string, lines = [title, '='.repeat(title.length)]) {
+  constructor(network: ManualRaftNetwork, title: string, lines = [title, '='.repeat(title.length)]) {
     this.network = network;
     this.#lines = lines;
   }
 
   /** Continues the story with other replicas. */
-  next(network: CoreNetwork): AnnotatedRun {
+  next(network: ManualRaftNetwork): AnnotatedRun {
     return new AnnotatedRun(network, '', this.#lines);
   }
 
@@ -131,7 +131,7 @@ export class AnnotatedRun {
   }
 }
 
-type Answers = CoreNetwork['answers'] extends Map<unknown, infer Answer> ? Answer : never;
+type Answers = ManualRaftNetwork['answers'] extends Map<unknown, infer Answer> ? Answer : never;
 
 function shownAnswer(answer: Answers): string {
   if (typeof answer === 'string') return answer;

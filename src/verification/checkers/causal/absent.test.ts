@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
-import { settleAbsentReads } from './absent.ts';
+import { resolveEmptyReads } from './absent.ts';
 import { VectorClocks } from './clocks.ts';
 import type { CausalHistory } from './history.ts';
 import { none } from './ints.ts';
-import { HistoryLayout } from './layout.ts';
-import { readsFrom } from './reads-from.ts';
+import { SessionOrderedHistory } from './layout.ts';
+import { computeReadsFrom } from './reads-from.ts';
 import { unreportedDelete } from './testing/decoded.ts';
 import { ModelStore } from './testing/model-store.ts';
-import { historyOf, type RecordedOperation } from './testing/recorded.ts';
+import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
 import { resolveReadSources } from './testing/reference.ts';
 import { acknowledgedWrites } from './writes.ts';
 
@@ -18,10 +18,10 @@ it('infers the same deletes for absent reads as the reference definition', () =>
   const counts = { changed: 0, wrong: 0 };
   for (let seed = 0; seed < seeds; seed++) {
     const history = deletingHistory(seed);
-    const layout = new HistoryLayout(history);
-    const { source } = readsFrom(layout);
+    const layout = new SessionOrderedHistory(history);
+    const { source } = computeReadsFrom(layout);
     const before = [...source];
-    const settled = settleAbsentReads(layout, source, new VectorClocks(layout), acknowledgedWrites(layout));
+    const settled = resolveEmptyReads(layout, source, new VectorClocks(layout), acknowledgedWrites(layout));
     const expected = resolveReadSources(history);
     expect(settled.type === 'settled', `deletingHistory(${seed})`).toBe(expected !== undefined);
     const saw = [...source].map((write) => (write === none ? unreportedDelete : write));
@@ -53,5 +53,5 @@ function deletingHistory(seed: number): CausalHistory {
   });
   // Sorted by session, so that the checker and the reference number the operations alike.
   const sorted = operations.toSorted((one, other) => one.session.localeCompare(other.session));
-  return historyOf([...sorted, ...store.end()]);
+  return buildCausalHistory([...sorted, ...store.end()]);
 }

@@ -1,11 +1,11 @@
 import type { VectorClocks } from './clocks.ts';
-import { at, IntList, none } from './ints.ts';
-import type { HistoryLayout } from './layout.ts';
+import { elementAt, IntList, none } from './ints.ts';
+import type { SessionOrderedHistory } from './layout.ts';
 import { limits } from './limits.ts';
-import { code, hasUnknownOutcome } from './operation.ts';
+import { hasUnknownOutcome, operationCodes } from './operation.ts';
 import type { VisibleWrites } from './visible.ts';
 import { forEachReadGroup } from './walk.ts';
-import { type DeleteIndex, deletesOf, unknownWrites } from './writes.ts';
+import { type DeleteIndex, indexDeletes, unknownWrites } from './writes.ts';
 
 export type EmptyReadResolution =
   /** `unsettled` are the empty reads that more than one delete could explain. */
@@ -41,19 +41,19 @@ export interface UnexplainedEmptyRead {
  *
  * It computes the clocks, and records in `source` each delete that a read must have seen.
  */
-export function settleAbsentReads(
-  layout: HistoryLayout,
+export function resolveEmptyReads(
+  layout: SessionOrderedHistory,
   source: Int32Array,
   clocks: VectorClocks,
   acknowledged: VisibleWrites,
 ): EmptyReadResolution {
   const nothing = (): Int32Array => new Int32Array(layout.count).fill(none);
   const possible = [nothing(), nothing()] as const;
-  const setting = { layout, source, clocks, acknowledged, deletes: deletesOf(layout), possible };
-  let open = layout.filter((read) => at(layout.code, read) === code.absent);
+  const setting = { layout, source, clocks, acknowledged, deletes: indexDeletes(layout), possible };
+  let open = layout.filter((read) => elementAt(layout.code, read) === operationCodes.absent);
 
   for (let roundsLeft = limits.absentRoundsMax; clocks.sweep(source); roundsLeft--) {
-    open = open.filter((read) => at(source, read) === none);
+    open = open.filter((read) => elementAt(source, read) === none);
 
     const round = new Round(setting);
     round.run(open, roundsLeft > 1);
@@ -65,7 +65,7 @@ export function settleAbsentReads(
 
 /** The input shared by all rounds. */
 interface Setting {
-  readonly layout: HistoryLayout;
+  readonly layout: SessionOrderedHistory;
   readonly source: Int32Array;
   readonly clocks: VectorClocks;
   readonly acknowledged: VisibleWrites;
@@ -77,7 +77,7 @@ interface Setting {
 /** One pass over all reads that found nothing. */
 class Round {
   readonly #setting: Setting;
-  readonly #layout: HistoryLayout;
+  readonly #layout: SessionOrderedHistory;
   readonly #clocks: VectorClocks;
   readonly #unknown: VisibleWrites;
   /** Whether this round inferred a delete that the clocks do not reflect yet. */
@@ -144,9 +144,9 @@ class Round {
   /** Returns each session's last write of the key that happens before the read. */
   #last(visible: VisibleWrites, read: number): readonly number[] {
     const found: number[] = [];
-    const key = at(this.#layout.key, read);
-    for (let run = at(visible.first, key); run < at(visible.first, key + 1); run++) {
-      const write = visible.reach(run, this.#clocks.entry(read, at(visible.session, run)));
+    const key = elementAt(this.#layout.key, read);
+    for (let run = elementAt(visible.first, key); run < elementAt(visible.first, key + 1); run++) {
+      const write = visible.reach(run, this.#clocks.entry(read, elementAt(visible.session, run)));
       if (write !== none) found.push(write);
     }
     return found;
@@ -155,10 +155,10 @@ class Round {
   /** Returns up to two deletes that the read can have seen. */
   #possible(read: number, past: readonly number[]): readonly number[] {
     const found: number[] = [];
-    const key = at(this.#layout.key, read);
+    const key = elementAt(this.#layout.key, read);
     const deletes = this.#setting.deletes.acknowledged;
-    for (let run = at(deletes.first, key); run < at(deletes.first, key + 1); run++) {
-      deletes.reach(run, this.#clocks.entry(read, at(deletes.session, run)));
+    for (let run = elementAt(deletes.first, key); run < elementAt(deletes.first, key + 1); run++) {
+      deletes.reach(run, this.#clocks.entry(read, elementAt(deletes.session, run)));
       for (let count = 1; found.length < 2; count++) {
         const write = deletes.after(run, count);
         // If this delete comes after the read, so do the later deletes of its session.
@@ -172,7 +172,7 @@ class Round {
     }
 
     for (const write of past) {
-      const isDelete = at(this.#layout.code, write) === code.delete;
+      const isDelete = elementAt(this.#layout.code, write) === operationCodes.delete;
       if (found.length < 2 && isDelete && !this.#isOverwritten(write, past)) found.push(write);
     }
     return found;
@@ -181,13 +181,13 @@ class Round {
   /** Whether the read's two earlier candidates are both still possible. */
   #isAsBefore(read: number): boolean {
     const [one, another] = this.#setting.possible;
-    return this.#isOutside(at(one, read), read) && this.#isOutside(at(another, read), read);
+    return this.#isOutside(elementAt(one, read), read) && this.#isOutside(elementAt(another, read), read);
   }
 
   /** Whether a delete is concurrent with the read, which always makes it a possible source. */
   #isOutside(write: number, read: number): boolean {
     if (write === none || this.#isAfter(write, read)) return false;
-    return hasUnknownOutcome(at(this.#layout.code, write)) || !this.#clocks.isInPast(write, read);
+    return hasUnknownOutcome(elementAt(this.#layout.code, write)) || !this.#clocks.isInPast(write, read);
   }
 
   #isOverwritten(write: number, past: readonly number[]): boolean {

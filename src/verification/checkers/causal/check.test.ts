@@ -3,7 +3,7 @@ import { checkCausal } from './check.ts';
 import { CausalHistory } from './history.ts';
 import { limits } from './limits.ts';
 import { ModelStore } from './testing/model-store.ts';
-import { historyOf, type RecordedOperation } from './testing/recorded.ts';
+import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
 import { parseHistory } from './testing/story.ts';
 
 const seed = 7;
@@ -12,11 +12,13 @@ describe('a history of 100,000 operations in 50 sessions', () => {
   const operations = longHistory();
 
   it('accepts a history of 100,000 operations from the model store', () => {
-    expect(checkCausal(historyOf(operations)), `longHistory of seed ${seed}`).toEqual({ ok: true });
+    expect(checkCausal(buildCausalHistory(operations)), `longHistory of seed ${seed}`).toEqual({
+      ok: true,
+    });
   });
 
   it('explains in five lines a missed own write among 100,000 operations', () => {
-    const verdict = checkCausal(historyOf(withLostWrite(operations)));
+    const verdict = checkCausal(buildCausalHistory(withLostWrite(operations)));
     const lines = verdict.ok ? [] : verdict.violation.lines;
     expect(lines[0]).toBe('read-your-writes: A session did not see its own write.');
     // The lines are the violation's name, two writes, a read and the conclusion.

@@ -1,5 +1,5 @@
 import { must } from '../../../foundation/std/index.ts';
-import { settleAbsentReads } from './absent.ts';
+import { resolveEmptyReads } from './absent.ts';
 import { VectorClocks } from './clocks.ts';
 import { findWriteConflict } from './conflict.ts';
 import { findCycle } from './cycle.ts';
@@ -9,11 +9,11 @@ import { findDivergence } from './finals.ts';
 import { OrderGraph } from './graph.ts';
 import type { CausalHistory } from './history.ts';
 import { inferOrders } from './inference.ts';
-import { at, none } from './ints.ts';
+import { elementAt, none } from './ints.ts';
 import { type ViolationKind, violationDescriptions, violationKindOf } from './kind.ts';
-import { HistoryLayout } from './layout.ts';
+import { SessionOrderedHistory } from './layout.ts';
 import { findStaleRead } from './overwritten.ts';
-import { readsFrom } from './reads-from.ts';
+import { computeReadsFrom } from './reads-from.ts';
 import { acknowledgedWrites } from './writes.ts';
 
 export type CausalVerdict =
@@ -35,8 +35,8 @@ export interface CausalViolation {
  * limits.ts.
  */
 export function checkCausal(history: CausalHistory): CausalVerdict {
-  const layout = new HistoryLayout(history);
-  const { source, bad } = readsFrom(layout);
+  const layout = new SessionOrderedHistory(history);
+  const { source, bad } = computeReadsFrom(layout);
   const graph = new OrderGraph(layout, source);
   if (bad !== undefined) return violated(graph, bad);
 
@@ -45,7 +45,7 @@ export function checkCausal(history: CausalHistory): CausalVerdict {
 
   const clocks = new VectorClocks(layout);
   const acknowledged = acknowledgedWrites(layout);
-  const settled = settleAbsentReads(layout, source, clocks, acknowledged);
+  const settled = resolveEmptyReads(layout, source, clocks, acknowledged);
   if (settled.type === 'cyclic')
     return violated(graph, shortestCausalCycle(graph, readsLeft(graph, clocks.next)));
   if (settled.type === 'inexplicable') return violated(graph, lostValueEvidence(graph, settled.reads));
@@ -74,11 +74,15 @@ function violated(graph: OrderGraph, evidence: ViolationEvidence): CausalVerdict
  */
 function* readsLeft({ layout: { start }, source }: OrderGraph, next: Int32Array): Iterable<number> {
   for (let session = 0; session < next.length; session++) {
-    if (at(next, session) < at(start, session + 1)) yield at(next, session);
+    if (elementAt(next, session) < elementAt(start, session + 1)) yield elementAt(next, session);
   }
   for (let session = 0; session < next.length; session++) {
-    for (let operation = at(next, session) + 1; operation < at(start, session + 1); operation++) {
-      if (at(source, operation) !== none) yield operation;
+    for (
+      let operation = elementAt(next, session) + 1;
+      operation < elementAt(start, session + 1);
+      operation++
+    ) {
+      if (elementAt(source, operation) !== none) yield operation;
     }
   }
 }

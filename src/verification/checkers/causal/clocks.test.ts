@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { settleAbsentReads } from './absent.ts';
+import { resolveEmptyReads } from './absent.ts';
 import { VectorClocks } from './clocks.ts';
-import { HistoryLayout } from './layout.ts';
-import { readsFrom } from './reads-from.ts';
+import { SessionOrderedHistory } from './layout.ts';
+import { computeReadsFrom } from './reads-from.ts';
 import { randomHistory } from './testing/random-history.ts';
 import { acknowledgedWrites } from './writes.ts';
 
@@ -11,10 +11,10 @@ const seeds = 2_000;
 it('incremental sweeps give the same vector clocks as one sweep with all sources known', () => {
   let swept = 0;
   for (let seed = 0; seed < seeds; seed++) {
-    const layout = new HistoryLayout(randomHistory(seed, 70));
-    const { source, bad } = readsFrom(layout);
+    const layout = new SessionOrderedHistory(randomHistory(seed, 70));
+    const { source, bad } = computeReadsFrom(layout);
     const [known, clocks] = [source.slice(), new VectorClocks(layout)];
-    const settled = settleAbsentReads(layout, source, clocks, acknowledgedWrites(layout));
+    const settled = resolveEmptyReads(layout, source, clocks, acknowledgedWrites(layout));
     if (bad !== undefined || settled.type !== 'settled') continue;
     if (source.some((write, read) => write !== known[read])) swept++;
     const afresh = new VectorClocks(layout);
@@ -24,7 +24,10 @@ it('incremental sweeps give the same vector clocks as one sweep with all sources
   expect(swept).toBeGreaterThan(seeds / 20);
 });
 
-function entriesOf(clocks: VectorClocks, { count, sessionCount }: HistoryLayout): readonly number[] {
+function entriesOf(
+  clocks: VectorClocks,
+  { count, sessionCount }: SessionOrderedHistory,
+): readonly number[] {
   return Array.from({ length: count * sessionCount }, (_, index) =>
     clocks.entry(Math.floor(index / sessionCount), index % sessionCount),
   );

@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { at, none } from './ints.ts';
-import type { HistoryLayout } from './layout.ts';
+import { elementAt, none } from './ints.ts';
+import type { SessionOrderedHistory } from './layout.ts';
 import { limits } from './limits.ts';
 import { hasUnknownOutcome, isRead } from './operation.ts';
 
@@ -13,7 +13,7 @@ import { hasUnknownOutcome, isRead } from './operation.ts';
  * a sweep skips the clocks that cannot have changed.
  */
 export class VectorClocks {
-  readonly #layout: HistoryLayout;
+  readonly #layout: SessionOrderedHistory;
   readonly #width: number;
   readonly #entries: Int32Array;
   /** The write that each read saw in the last sweep. */
@@ -24,7 +24,7 @@ export class VectorClocks {
   /** The next operation of each session. If a sweep ends early, all earlier ones have been processed. */
   readonly next: Int32Array;
 
-  constructor(layout: HistoryLayout) {
+  constructor(layout: SessionOrderedHistory) {
     this.#layout = layout;
     this.#width = layout.sessionCount;
     this.next = layout.start.slice(0, layout.sessionCount);
@@ -51,13 +51,14 @@ export class VectorClocks {
 
     const waiters = new Waiters(this.#layout.count, sessionCount);
     const ready = Array.from({ length: sessionCount }, (_, session) => session);
-    let left = at(start, sessionCount);
+    let left = elementAt(start, sessionCount);
 
     for (let session = ready.pop(); session !== undefined; session = ready.pop()) {
-      const end = at(start, session + 1);
-      for (let operation = at(this.next, session); operation < end; operation++) {
-        const write = at(source, operation);
-        const isWritePending = write !== none && write >= at(this.next, at(this.#layout.session, write));
+      const end = elementAt(start, session + 1);
+      for (let operation = elementAt(this.next, session); operation < end; operation++) {
+        const write = elementAt(source, operation);
+        const isWritePending =
+          write !== none && write >= elementAt(this.next, elementAt(this.#layout.session, write));
         if (isWritePending) {
           waiters.add(write, session);
           break;
@@ -79,14 +80,14 @@ export class VectorClocks {
 
   /** The last operation of a session in an operation's clock, or `none`. */
   entry(operation: number, session: number): number {
-    return at(this.#entries, operation * this.#width + session);
+    return elementAt(this.#entries, operation * this.#width + session);
   }
 
   /**
    * Whether a write is this operation, or happens before it. Not valid for writes with an unknown outcome.
    */
   isInPast(operation: number, write: number): boolean {
-    return this.entry(write, at(this.#layout.session, operation)) >= operation;
+    return this.entry(write, elementAt(this.#layout.session, operation)) >= operation;
   }
 
   /** Whether everything that happens before the write also happens before the read. */
@@ -101,21 +102,22 @@ export class VectorClocks {
    * Whether an operation's clock may have grown, through its predecessor or through the write that it read.
    */
   #isDue(operation: number, session: number, source: number): boolean {
-    if (this.#isFirst || source !== at(this.#source, operation)) return true;
-    const isFollowing = operation > at(this.#layout.start, session) && this.#hasGrown[operation - 1] === 1;
+    if (this.#isFirst || source !== elementAt(this.#source, operation)) return true;
+    const isFollowing =
+      operation > elementAt(this.#layout.start, session) && this.#hasGrown[operation - 1] === 1;
     return isFollowing || (source !== none && this.#hasGrown[source] === 1);
   }
 
   #take(operation: number, session: number, source: number): void {
-    const kind = at(this.#layout.code, operation);
+    const kind = elementAt(this.#layout.code, operation);
     const isOwn = !isRead(kind) && !hasUnknownOutcome(kind);
-    const isFollowing = operation > at(this.#layout.start, session);
+    const isFollowing = operation > elementAt(this.#layout.start, session);
     if (this.#isFirst) this.#begin(operation, isFollowing);
     else if (isFollowing) this.#join(operation, operation - 1);
 
     this.#entries[operation * this.#width + session] = isOwn
       ? operation
-      : at(this.#layout.previous, operation);
+      : elementAt(this.#layout.previous, operation);
 
     if (source === none || (isFollowing && this.#isKnown(operation - 1, source))) return;
     this.#join(operation, source);
@@ -131,8 +133,8 @@ export class VectorClocks {
 
   /** Whether the write is already in the operation's past, which then includes the write's whole past. */
   #isKnown(operation: number, write: number): boolean {
-    const isAcknowledged = !hasUnknownOutcome(at(this.#layout.code, write));
-    return isAcknowledged && this.entry(operation, at(this.#layout.session, write)) >= write;
+    const isAcknowledged = !hasUnknownOutcome(elementAt(this.#layout.code, write));
+    return isAcknowledged && this.entry(operation, elementAt(this.#layout.session, write)) >= write;
   }
 
   #join(operation: number, other: number): void {
@@ -140,8 +142,8 @@ export class VectorClocks {
     const to = operation * this.#width;
     const from = other * this.#width;
     for (let session = 0; session < this.#width; session++) {
-      const entry = at(entries, from + session);
-      if (entry <= at(entries, to + session)) continue;
+      const entry = elementAt(entries, from + session);
+      if (entry <= elementAt(entries, to + session)) continue;
       entries[to + session] = entry;
       this.#hasGrown[operation] = 1;
     }
@@ -150,11 +152,11 @@ export class VectorClocks {
   /** Sets the clocks of the final states, which are read after every acknowledged operation. */
   #end(): void {
     const { start, count, sessionCount } = this.#layout;
-    for (let read = at(start, sessionCount); read < count; read++) {
+    for (let read = elementAt(start, sessionCount); read < count; read++) {
       const place = read * this.#width;
       for (let session = 0; session < sessionCount; session++) {
-        const end = at(start, session + 1);
-        this.#entries[place + session] = end > at(start, session) ? end - 1 : none;
+        const end = elementAt(start, session + 1);
+        this.#entries[place + session] = end > elementAt(start, session) ? end - 1 : none;
       }
     }
   }
@@ -171,12 +173,16 @@ class Waiters {
   }
 
   add(operation: number, session: number): void {
-    this.#after[session] = at(this.#first, operation);
+    this.#after[session] = elementAt(this.#first, operation);
     this.#first[operation] = session;
   }
 
   release(operation: number, into: number[]): void {
-    for (let session = at(this.#first, operation); session !== none; session = at(this.#after, session)) {
+    for (
+      let session = elementAt(this.#first, operation);
+      session !== none;
+      session = elementAt(this.#after, session)
+    ) {
       into.push(session);
     }
   }

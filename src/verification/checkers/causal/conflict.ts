@@ -2,7 +2,7 @@ import { must } from '../../../foundation/std/index.ts';
 import type { CycleEdge, WriteConflictEvidence } from './evidence.ts';
 import type { OrderGraph } from './graph.ts';
 import type { InferredOrders } from './inference.ts';
-import { at } from './ints.ts';
+import { elementAt } from './ints.ts';
 import { limits } from './limits.ts';
 import { isRead } from './operation.ts';
 import { type OrderEdge, pathFrom, pathTo } from './paths.ts';
@@ -99,8 +99,8 @@ function rotated(orders: readonly CycleEdge[], from: number): readonly CycleEdge
 }
 
 function isOfOneKey({ layout }: OrderGraph, one: number, other: number): boolean {
-  const isWrite = one < layout.count && !isRead(at(layout.code, one));
-  return isWrite && one !== other && at(layout.key, one) === at(layout.key, other);
+  const isWrite = one < layout.count && !isRead(elementAt(layout.code, one));
+  return isWrite && one !== other && elementAt(layout.key, one) === elementAt(layout.key, other);
 }
 
 function sizeOf(orders: readonly CycleEdge[]): number {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { must, Prng } from '../../../foundation/std/index.ts';
 import { checkCausal } from './check.ts';
 import { ModelStore } from './testing/model-store.ts';
-import { historyOf, type RecordedOperation } from './testing/recorded.ts';
+import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
 import { isInconsistent, smallestViolationSize, type ViolationCategory } from './testing/smallest.ts';
 
 const seeds = 1_500;
@@ -12,7 +12,7 @@ describe('a counter-example', () => {
     let wrong = 0;
     for (let seed = 0; seed < seeds; seed++) {
       const operations = changedHistory(seed);
-      const verdict = checkCausal(historyOf(operations));
+      const verdict = checkCausal(buildCausalHistory(operations));
       if (verdict.ok) continue;
       wrong++;
       const { lines } = verdict.violation;

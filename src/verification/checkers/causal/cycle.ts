@@ -1,5 +1,5 @@
 import type { OrderGraph } from './graph.ts';
-import { at, none } from './ints.ts';
+import { elementAt, none } from './ints.ts';
 
 const state = { unseen: 0, open: 1, done: 2 } as const;
 
@@ -14,15 +14,15 @@ export function findCycle(graph: OrderGraph): readonly number[] | undefined {
   const next = new Int32Array(graph.count);
 
   for (let root = 0; root < graph.count; root++) {
-    if (at(states, root) !== state.unseen) continue;
+    if (elementAt(states, root) !== state.unseen) continue;
 
     let depth = 1;
     stack[0] = root;
     states[root] = state.open;
 
     while (depth > 0) {
-      const operation = at(stack, depth - 1);
-      const index = at(next, operation);
+      const operation = elementAt(stack, depth - 1);
+      const index = elementAt(next, operation);
       next[operation] = index + 1;
 
       const before = graph.predecessor(operation, index);
@@ -31,9 +31,9 @@ export function findCycle(graph: OrderGraph): readonly number[] | undefined {
         depth--;
         continue;
       }
-      if (before === none || at(states, before) === state.done) continue;
+      if (before === none || elementAt(states, before) === state.done) continue;
 
-      const isOnStack = at(states, before) === state.open;
+      const isOnStack = elementAt(states, before) === state.open;
       if (isOnStack) return [...stack.subarray(stack.indexOf(before), depth)].reverse();
 
       states[before] = state.open;

@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { UnexplainedEmptyRead } from './absent.ts';
 import type { OrderGraph } from './graph.ts';
-import { at } from './ints.ts';
+import { elementAt } from './ints.ts';
 import { limits } from './limits.ts';
 import { isDelete, isRead } from './operation.ts';
 import { type OrderEdge, pathFrom } from './paths.ts';
@@ -49,7 +49,7 @@ export function shortestCausalCycle(graph: OrderGraph, reads: Iterable<number>):
     if (best !== undefined) tried++;
     if (tried > limits.cyclesMax) break;
 
-    const write = at(graph.source, read);
+    const write = elementAt(graph.source, read);
     const linksMax = (best?.length ?? graph.count + 1) - 2;
     const search = new GraphSearch(graph, write, 'back').widen(linksMax, read);
     if (!search.hasFound(read)) continue;
@@ -81,12 +81,16 @@ export function lostValueEvidence(
  */
 function* writesOf({ layout }: OrderGraph, read: number): Iterable<number> {
   for (let write = 0; write < layout.count; write++) {
-    if (!isRead(at(layout.code, write)) && at(layout.key, write) === at(layout.key, read)) yield write;
+    if (
+      !isRead(elementAt(layout.code, write)) &&
+      elementAt(layout.key, write) === elementAt(layout.key, read)
+    )
+      yield write;
   }
 }
 
 /** Whether any delete of the operation's key was called. */
 export function isEverDeleted({ layout }: OrderGraph, operation: number): boolean {
-  const key = at(layout.key, operation);
-  return layout.code.some((kind, other) => isDelete(kind) && at(layout.key, other) === key);
+  const key = elementAt(layout.key, operation);
+  return layout.code.some((kind, other) => isDelete(kind) && elementAt(layout.key, other) === key);
 }

@@ -6,17 +6,17 @@ import {
   type ViolationEvidence,
 } from './evidence.ts';
 import type { OrderGraph } from './graph.ts';
-import { OperationText } from './operation-text.ts';
+import { OperationFormatter } from './operation-text.ts';
 import type { OrderEdge } from './paths.ts';
 
 /** Explains a violation: the operations that show it, and how they contradict each other. */
 export class ViolationExplainer {
   readonly #graph: OrderGraph;
-  readonly #text: OperationText;
+  readonly #text: OperationFormatter;
 
   constructor(graph: OrderGraph) {
     this.#graph = graph;
-    this.#text = new OperationText(graph);
+    this.#text = new OperationFormatter(graph);
   }
 
   of(evidence: ViolationEvidence): string[] {

@@ -1,13 +1,13 @@
 import type { ViolationEvidence } from './evidence.ts';
-import { at } from './ints.ts';
-import type { HistoryLayout } from './layout.ts';
-import { code } from './operation.ts';
+import { elementAt } from './ints.ts';
+import type { SessionOrderedHistory } from './layout.ts';
+import { operationCodes } from './operation.ts';
 
 /** Finds two final states that differ in their value for a key. */
-export function findDivergence(layout: HistoryLayout): ViolationEvidence | undefined {
+export function findDivergence(layout: SessionOrderedHistory): ViolationEvidence | undefined {
   const first = new Map<number, number>();
-  for (let read = at(layout.start, layout.sessionCount); read < layout.count; read++) {
-    const key = at(layout.key, read);
+  for (let read = elementAt(layout.start, layout.sessionCount); read < layout.count; read++) {
+    const key = elementAt(layout.key, read);
     const other = first.get(key);
     if (other === undefined) first.set(key, read);
     else if (!isSame(layout, other, read)) return { type: 'diverged', one: other, other: read };
@@ -19,7 +19,10 @@ export function findDivergence(layout: HistoryLayout): ViolationEvidence | undef
  * Two absent values count as equal, because one replica may have garbage-collected the tombstone that the
  * other still reports.
  */
-function isSame(layout: HistoryLayout, one: number, other: number): boolean {
-  if (at(layout.code, one) !== at(layout.code, other)) return false;
-  return at(layout.code, one) === code.absent || at(layout.mark, one) === at(layout.mark, other);
+function isSame(layout: SessionOrderedHistory, one: number, other: number): boolean {
+  if (elementAt(layout.code, one) !== elementAt(layout.code, other)) return false;
+  return (
+    elementAt(layout.code, one) === operationCodes.absent ||
+    elementAt(layout.mark, one) === elementAt(layout.mark, other)
+  );
 }

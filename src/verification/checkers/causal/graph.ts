@@ -1,7 +1,7 @@
 import { groupIndexes, type IndexGroups } from './grouping.ts';
 import type { InferredOrders } from './inference.ts';
-import { at, none } from './ints.ts';
-import type { HistoryLayout } from './layout.ts';
+import { elementAt, none } from './ints.ts';
+import type { SessionOrderedHistory } from './layout.ts';
 
 /**
  * The orders that every commit order must contain: session order, reads-from and the inferred orders, stored
@@ -9,7 +9,7 @@ import type { HistoryLayout } from './layout.ts';
  * inference.ts. The history is causally consistent exactly when the graph has no cycle (AWDIT, section 4).
  */
 export class OrderGraph {
-  readonly layout: HistoryLayout;
+  readonly layout: SessionOrderedHistory;
   readonly source: Int32Array;
   /** The reads that saw one of several deletes. */
   readonly unsettled: Int32Array;
@@ -22,7 +22,7 @@ export class OrderGraph {
   #readers: IndexGroups | undefined;
 
   constructor(
-    layout: HistoryLayout,
+    layout: SessionOrderedHistory,
     source: Int32Array,
     unsettled: Int32Array = new Int32Array(0),
     inferred?: InferredOrders,
@@ -43,15 +43,15 @@ export class OrderGraph {
    * it read, and the rest are inferred. `none` means that this one is absent, and undefined ends the list.
    */
   predecessor(operation: number, index: number): number | undefined {
-    if (index === 0) return this.isOperation(operation) ? at(this.layout.previous, operation) : none;
-    if (index === 1) return this.isOperation(operation) ? at(this.source, operation) : none;
-    const edge = at(this.#first, operation) + index - 2;
-    return edge < at(this.#first, operation + 1) ? at(this.#from, edge) : undefined;
+    if (index === 0) return this.isOperation(operation) ? elementAt(this.layout.previous, operation) : none;
+    if (index === 1) return this.isOperation(operation) ? elementAt(this.source, operation) : none;
+    const edge = elementAt(this.#first, operation) + index - 2;
+    return edge < elementAt(this.#first, operation + 1) ? elementAt(this.#from, edge) : undefined;
   }
 
   /** Returns the read from which a predecessor was inferred. Inferred predecessors have indexes from 2 on. */
   reasonOf(operation: number, index: number): number {
-    return at(this.#read, at(this.#first, operation) + index - 2);
+    return elementAt(this.#read, elementAt(this.#first, operation) + index - 2);
   }
 
   /** Returns the reads that saw this write. For a stand-in delete, that is the read that it represents. */
@@ -64,7 +64,7 @@ export class OrderGraph {
     const groupOf = (write: number): number => (write >= 0 && write < count ? write : count);
     this.#readers ??= groupIndexes(this.source.map(groupOf), count + 1);
     const { order, start } = this.#readers;
-    return order.subarray(at(start, operation), at(start, operation + 1));
+    return order.subarray(elementAt(start, operation), elementAt(start, operation + 1));
   }
 
   isOperation(operation: number): boolean {

@@ -1,4 +1,4 @@
-import { at } from './ints.ts';
+import { elementAt } from './ints.ts';
 
 export interface IndexGroups {
   /** All indexes, sorted by group, and in ascending order within a group. */
@@ -11,17 +11,17 @@ export interface IndexGroups {
 export function groupIndexes(groups: Int32Array, groupCount: number): IndexGroups {
   const start = new Int32Array(groupCount + 1);
   for (let index = 0; index < groups.length; index++) {
-    const after = at(groups, index) + 1;
-    start[after] = at(start, after) + 1;
+    const after = elementAt(groups, index) + 1;
+    start[after] = elementAt(start, after) + 1;
   }
   for (let group = 0; group < groupCount; group++)
-    start[group + 1] = at(start, group) + at(start, group + 1);
+    start[group + 1] = elementAt(start, group) + elementAt(start, group + 1);
 
   const next = start.slice();
   const order = new Int32Array(groups.length);
   for (let index = 0; index < groups.length; index++) {
-    const group = at(groups, index);
-    const place = at(next, group);
+    const group = elementAt(groups, index);
+    const place = elementAt(next, group);
     order[place] = index;
     next[group] = place + 1;
   }

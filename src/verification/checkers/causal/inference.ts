@@ -1,6 +1,6 @@
 import type { VectorClocks } from './clocks.ts';
-import { at, IntList, none } from './ints.ts';
-import type { HistoryLayout } from './layout.ts';
+import { elementAt, IntList, none } from './ints.ts';
+import type { SessionOrderedHistory } from './layout.ts';
 import { isDelete } from './operation.ts';
 import { VisibleWrites } from './visible.ts';
 import { forEachReadGroup } from './walk.ts';
@@ -26,7 +26,7 @@ export interface InferredOrders {
  * @param source For an unsettled read, the stand-in for the delete that it saw.
  */
 export function inferOrders(
-  layout: HistoryLayout,
+  layout: SessionOrderedHistory,
   source: Int32Array,
   clocks: VectorClocks,
   acknowledged: VisibleWrites,
@@ -45,34 +45,37 @@ export function inferOrders(
    */
   function orderBefore(visible: VisibleWrites, key: number, reads: Int32Array): void {
     const { where, writes } = visible;
-    const runEnd = at(visible.first, key + 1);
-    for (let run = at(visible.first, key); run < runEnd; run++) {
-      const session = at(visible.session, run);
-      const start = at(visible.start, run);
-      const end = at(visible.start, run + 1);
+    const runEnd = elementAt(visible.first, key + 1);
+    for (let run = elementAt(visible.first, key); run < runEnd; run++) {
+      const session = elementAt(visible.session, run);
+      const start = elementAt(visible.start, run);
+      const end = elementAt(visible.start, run + 1);
 
       let cursor = start;
       for (let index = 0; index < reads.length; index++) {
-        const read = at(reads, index);
+        const read = elementAt(reads, index);
         const entry = clocks.entry(read, session);
-        while (cursor < end && at(where, cursor) <= entry) cursor++;
+        while (cursor < end && elementAt(where, cursor) <= entry) cursor++;
         if (cursor === start) continue;
 
-        const seen = at(source, read);
+        const seen = elementAt(source, read);
         // The order need not be recorded if happens-before already implies it, through the operation at which
         // the write becomes visible.
-        const isImplied = seen < count && at(where, cursor - 1) <= clocks.entry(seen, session);
-        if (isImplied || at(writes, cursor - 1) === seen) continue;
+        const isImplied = seen < count && elementAt(where, cursor - 1) <= clocks.entry(seen, session);
+        if (isImplied || elementAt(writes, cursor - 1) === seen) continue;
 
-        inferred.from.push(at(writes, cursor - 1));
+        inferred.from.push(elementAt(writes, cursor - 1));
         inferred.to.push(seen);
         inferred.read.push(read);
       }
     }
   }
 
-  const hasSeenValue = (read: number): boolean => !isDelete(at(layout.code, at(source, read)));
-  const settled = layout.filter((read) => at(source, read) !== none && at(source, read) < count);
+  const hasSeenValue = (read: number): boolean =>
+    !isDelete(elementAt(layout.code, elementAt(source, read)));
+  const settled = layout.filter(
+    (read) => elementAt(source, read) !== none && elementAt(source, read) < count,
+  );
   forEachReadGroup(layout, settled, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);

@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 export const none = -1;
 
 /** Returns an element whose index is known to be valid. */
-export function at(array: Int32Array, index: number): number {
+export function elementAt(array: Int32Array, index: number): number {
   return array[index] as number;
 }
 

@@ -1,7 +1,7 @@
 import { unreachable } from '../../../foundation/std/index.ts';
 import type { CycleEdge, ViolationEvidence } from './evidence.ts';
 import type { OrderGraph } from './graph.ts';
-import { at, none } from './ints.ts';
+import { elementAt, none } from './ints.ts';
 import { isDelete } from './operation.ts';
 import type { OrderEdge } from './paths.ts';
 
@@ -50,7 +50,7 @@ export function violationKindOf(graph: OrderGraph, evidence: ViolationEvidence):
 }
 
 function isOfOneSession({ layout }: OrderGraph, links: readonly OrderEdge[]): boolean {
-  return new Set(links.map(({ from }) => at(layout.session, from))).size === 1;
+  return new Set(links.map(({ from }) => elementAt(layout.session, from))).size === 1;
 }
 
 /**
@@ -77,5 +77,5 @@ function isResurrection(graph: OrderGraph, orders: readonly CycleEdge[]): boolea
 
 function isDeleted(graph: OrderGraph, write: number | undefined): boolean {
   if (write === undefined) return false;
-  return !graph.isOperation(write) || isDelete(at(graph.layout.code, write));
+  return !graph.isOperation(write) || isDelete(elementAt(graph.layout.code, write));
 }

@@ -1,6 +1,6 @@
 import { groupIndexes } from './grouping.ts';
 import type { CausalHistory } from './history.ts';
-import { at, none } from './ints.ts';
+import { elementAt, none } from './ints.ts';
 import { hasUnknownOutcome } from './operation.ts';
 import type { Mark } from './recorder.ts';
 
@@ -8,7 +8,7 @@ import type { Mark } from './recorder.ts';
  * A history with its operations numbered session by session: within a session, earlier is smaller. Sessions
  * come first, in the order they were named, and final states last.
  */
-export class HistoryLayout {
+export class SessionOrderedHistory {
   readonly count: number;
   readonly keyCount: number;
   /** The number of sessions, which are numbered from 0. Higher numbers are final states. */
@@ -40,15 +40,15 @@ export class HistoryLayout {
     const sessions = columns.session.map((each) => (each < 0 ? this.sessionCount - 1 - each : each));
     const { order, start } = groupIndexes(sessions, this.sessionCount + columns.finalNames.length);
     this.start = start;
-    this.session = order.map((added) => at(sessions, added));
-    this.code = order.map((added) => at(columns.code, added));
-    this.key = order.map((added) => at(columns.key, added));
-    this.mark = order.map((added) => at(columns.mark, added));
+    this.session = order.map((added) => elementAt(sessions, added));
+    this.code = order.map((added) => elementAt(columns.code, added));
+    this.key = order.map((added) => elementAt(columns.key, added));
+    this.mark = order.map((added) => elementAt(columns.mark, added));
 
     this.writer = new Int32Array(columns.writer.length).fill(none);
     for (const [operation, added] of order.entries()) {
-      const mark = at(this.mark, operation);
-      if (mark !== none && at(columns.writer, mark) === added) this.writer[mark] = operation;
+      const mark = elementAt(this.mark, operation);
+      if (mark !== none && elementAt(columns.writer, mark) === added) this.writer[mark] = operation;
     }
 
     this.previous = this.#previous();
@@ -65,7 +65,7 @@ export class HistoryLayout {
   }
 
   isFinal(operation: number): boolean {
-    return at(this.session, operation) >= this.sessionCount;
+    return elementAt(this.session, operation) >= this.sessionCount;
   }
 
   sessionName(session: number): string {
@@ -79,22 +79,26 @@ export class HistoryLayout {
 
   /** The value an operation wrote or read, or the id of the delete; undefined where it has none. */
   markOf(operation: number): Mark | undefined {
-    const mark = at(this.mark, operation);
+    const mark = elementAt(this.mark, operation);
     return mark === none ? undefined : this.#columns.marks.nameOf(mark);
   }
 
   /** An operation's index in its session, from 0. */
   indexOf(operation: number): number {
-    return operation - at(this.start, at(this.session, operation));
+    return operation - elementAt(this.start, elementAt(this.session, operation));
   }
 
   #previous(): Int32Array {
     const previous = new Int32Array(this.count);
     for (let session = 0; session < this.start.length - 1; session++) {
       let last = none;
-      for (let operation = at(this.start, session); operation < at(this.start, session + 1); operation++) {
+      for (
+        let operation = elementAt(this.start, session);
+        operation < elementAt(this.start, session + 1);
+        operation++
+      ) {
         previous[operation] = last;
-        if (!hasUnknownOutcome(at(this.code, operation))) last = operation;
+        if (!hasUnknownOutcome(elementAt(this.code, operation))) last = operation;
       }
     }
     return previous;

@@ -2,22 +2,22 @@ import { expect, it } from 'vitest';
 import { must, Prng } from '../../../foundation/std/index.ts';
 import { checkCausal } from './check.ts';
 import { ModelStore } from './testing/model-store.ts';
-import { type Mutation, mutations } from './testing/mutations.ts';
-import { historyOf, type RecordedOperation } from './testing/recorded.ts';
+import { type CausalHistoryMutation, causalHistoryMutations } from './testing/mutations.ts';
+import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
 import { isCausal } from './testing/reference.ts';
 
 const seedsMax = 1_000;
 const wanted = 6;
 const triesMax = 30;
 
-it.each(mutations)('detects the mutation: $name', (mutation) => {
+it.each(causalHistoryMutations)('detects the mutation: $name', (mutation) => {
   let found = 0;
   for (let seed = 0; seed < seedsMax && found < wanted; seed++) {
     const right = rightHistory(seed);
     const wrong = wronged(mutation, right, new Prng(seed));
     if (wrong === undefined) continue;
     found++;
-    const verdict = checkCausal(historyOf(wrong));
+    const verdict = checkCausal(buildCausalHistory(wrong));
     const kind = verdict.ok ? 'consistent' : verdict.violation.kind;
     expect(kind, `rightHistory(${seed}) changed`).toBe(mutation.kind);
   }
@@ -26,7 +26,7 @@ it.each(mutations)('detects the mutation: $name', (mutation) => {
 
 it('accepts unmutated histories of the model store', () => {
   for (let seed = 0; seed < 200; seed++) {
-    const history = historyOf(rightHistory(seed));
+    const history = buildCausalHistory(rightHistory(seed));
     expect(isCausal(history), `rightHistory(${seed}) by definition`).toBe(true);
     expect(checkCausal(history), `rightHistory(${seed})`).toEqual({ ok: true });
   }
@@ -34,14 +34,14 @@ it('accepts unmutated histories of the model store', () => {
 
 /** Tries a few variants of the mutation, and returns one whose only violation is the intended one. */
 function wronged(
-  { changed, isFit }: Mutation,
+  { changed, isFit }: CausalHistoryMutation,
   right: readonly RecordedOperation[],
   prng: Prng,
 ): readonly RecordedOperation[] | undefined {
   const left = [...changed(right)];
   for (let tries = 0; tries < triesMax && left.length > 0; tries++) {
     const other = must(left.splice(prng.below(left.length), 1)[0], 'a changed history');
-    if ((isFit?.(other) ?? true) && !isCausal(historyOf(other))) return other;
+    if ((isFit?.(other) ?? true) && !isCausal(buildCausalHistory(other))) return other;
   }
   return undefined;
 }

@@ -1,10 +1,10 @@
 import type { OrderGraph } from './graph.ts';
-import { at, none } from './ints.ts';
+import { elementAt, none } from './ints.ts';
 import { limits } from './limits.ts';
-import { code, hasUnknownOutcome, isDelete, isRead } from './operation.ts';
+import { hasUnknownOutcome, isDelete, isRead, operationCodes } from './operation.ts';
 
 /** Formats operations for explanations: `b[4] put x = 2`, with the session and the index in it first. */
-export class OperationText {
+export class OperationFormatter {
   readonly #graph: OrderGraph;
 
   constructor(graph: OrderGraph) {
@@ -16,7 +16,7 @@ export class OperationText {
     if (!this.#graph.isOperation(operation))
       return `the delete that ${this.name(this.#readerOf(operation))} saw`;
 
-    const session = cut(layout.sessionName(at(layout.session, operation)));
+    const session = cut(layout.sessionName(elementAt(layout.session, operation)));
     return layout.isFinal(operation) ? `${session} in the end` : `${session}[${layout.indexOf(operation)}]`;
   }
 
@@ -34,12 +34,14 @@ export class OperationText {
   /** Whether the delete that this read saw was inferred, because the store did not report it. */
   isSettled(operation: number): boolean {
     const { layout, source } = this.#graph;
-    const isUnreported = at(layout.code, operation) === code.absent && at(layout.mark, operation) === none;
-    return isUnreported && this.#graph.isOperation(at(source, operation));
+    const isUnreported =
+      elementAt(layout.code, operation) === operationCodes.absent &&
+      elementAt(layout.mark, operation) === none;
+    return isUnreported && this.#graph.isOperation(elementAt(source, operation));
   }
 
   #called(operation: number): string {
-    const kind = at(this.#graph.layout.code, operation);
+    const kind = elementAt(this.#graph.layout.code, operation);
     if (isRead(kind)) return `get ${this.#found(operation)}`;
 
     const lost = hasUnknownOutcome(kind) ? ', response lost' : '';
@@ -52,14 +54,15 @@ export class OperationText {
 
   #found(operation: number): string {
     const mark = this.#mark(operation);
-    if (at(this.#graph.layout.code, operation) === code.get) return `${this.#key(operation)} -> ${mark}`;
+    if (elementAt(this.#graph.layout.code, operation) === operationCodes.get)
+      return `${this.#key(operation)} -> ${mark}`;
 
     const deletedBy = mark === '' ? '' : ` (deleted by ${mark})`;
     return `${this.#key(operation)} -> nothing${deletedBy}`;
   }
 
   #key(operation: number): string {
-    return cut(this.#graph.layout.keyName(at(this.#graph.layout.key, operation)));
+    return cut(this.#graph.layout.keyName(elementAt(this.#graph.layout.key, operation)));
   }
 
   #mark(operation: number): string {
@@ -68,7 +71,7 @@ export class OperationText {
   }
 
   #readerOf(standIn: number): number {
-    return at(this.#graph.unsettled, standIn - this.#graph.layout.count);
+    return elementAt(this.#graph.unsettled, standIn - this.#graph.layout.count);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The kinds of operation, as stored in a column of a history. */
-export const code = {
+export const operationCodes = {
   put: 0,
   delete: 1,
   get: 2,
@@ -8,17 +8,17 @@ export const code = {
   unknownDelete: 5,
 } as const;
 
-export type OperationCode = (typeof code)[keyof typeof code];
+export type OperationCode = (typeof operationCodes)[keyof typeof operationCodes];
 
 export function isRead(of: number): boolean {
-  return of === code.get || of === code.absent;
+  return of === operationCodes.get || of === operationCodes.absent;
 }
 
 export function isDelete(of: number): boolean {
-  return of === code.delete || of === code.unknownDelete;
+  return of === operationCodes.delete || of === operationCodes.unknownDelete;
 }
 
 /** Whether this is a write whose response was lost. */
 export function hasUnknownOutcome(of: number): boolean {
-  return of >= code.unknownPut;
+  return of >= operationCodes.unknownPut;
 }

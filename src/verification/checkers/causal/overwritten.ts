@@ -2,7 +2,7 @@ import type { VectorClocks } from './clocks.ts';
 import type { StaleReadEvidence } from './evidence.ts';
 import type { OrderGraph } from './graph.ts';
 import type { InferredOrders } from './inference.ts';
-import { at } from './ints.ts';
+import { elementAt } from './ints.ts';
 import { limits } from './limits.ts';
 import { hasUnknownOutcome, isRead } from './operation.ts';
 import { pathFrom, pathTo } from './paths.ts';
@@ -38,7 +38,7 @@ function staleReads(
     const to = inferred.to.at(index);
     if (!graph.isOperation(from) || !graph.isOperation(to)) continue;
 
-    const seenBy = hasUnknownOutcome(at(graph.layout.code, to)) ? graph.readersOf(to) : [to];
+    const seenBy = hasUnknownOutcome(elementAt(graph.layout.code, to)) ? graph.readersOf(to) : [to];
     const isInPast = (operation: number): boolean =>
       !graph.layout.isFinal(operation) && clocks.isInPast(operation, from);
     if (seenBy.some(isInPast)) found.add(inferred.read.at(index));
@@ -49,14 +49,15 @@ function staleReads(
 /** Searches forwards from the write and backwards from the read. They meet at writes that prove it stale. */
 function shortestProof(graph: OrderGraph, read: number, linksMax: number): StaleReadEvidence | undefined {
   const { key, code, count } = graph.layout;
-  const seen = at(graph.source, read);
+  const seen = elementAt(graph.source, read);
   const later = new GraphSearch(graph, seen, 'on').widen(linksMax - 1);
   const past = new GraphSearch(graph, read, 'back').widen(linksMax - 1);
 
   let best: number | undefined;
   let bestLinks = linksMax + 1;
   for (let write = 0; write < count; write++) {
-    const isOtherWrite = !isRead(at(code, write)) && at(key, write) === at(key, read) && write !== seen;
+    const isOtherWrite =
+      !isRead(elementAt(code, write)) && elementAt(key, write) === elementAt(key, read) && write !== seen;
     if (!isOtherWrite || !later.hasFound(write) || !past.hasFound(write)) continue;
 
     const links = later.linksTo(write) + past.linksTo(write);

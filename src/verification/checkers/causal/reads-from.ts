@@ -1,29 +1,29 @@
 import type { ViolationEvidence } from './evidence.ts';
-import { at, none } from './ints.ts';
-import type { HistoryLayout } from './layout.ts';
-import { code, isDelete, isRead } from './operation.ts';
+import { elementAt, none } from './ints.ts';
+import type { SessionOrderedHistory } from './layout.ts';
+import { isDelete, isRead, operationCodes } from './operation.ts';
 
 /**
  * Computes the reads-from relation (`wr`): for each read, the write whose value it returned. A read that
  * found nothing has a writer only if the store reported which delete it saw; the others have `none`, and
  * absent.ts examines them. `bad` is a violation that a single read shows by itself.
  */
-export function readsFrom(layout: HistoryLayout): {
+export function computeReadsFrom(layout: SessionOrderedHistory): {
   readonly source: Int32Array;
   readonly bad?: ViolationEvidence;
 } {
   const source = new Int32Array(layout.count).fill(none);
   for (let read = 0; read < layout.count; read++) {
-    const mark = at(layout.mark, read);
-    const kind = at(layout.code, read);
+    const mark = elementAt(layout.mark, read);
+    const kind = elementAt(layout.code, read);
     if (!isRead(kind) || mark === none) continue;
 
-    const write = at(layout.writer, mark);
-    const foundNothing = kind === code.absent;
-    const isWritten = write !== none && isDelete(at(layout.code, write)) === foundNothing;
+    const write = elementAt(layout.writer, mark);
+    const foundNothing = kind === operationCodes.absent;
+    const isWritten = write !== none && isDelete(elementAt(layout.code, write)) === foundNothing;
     if (!isWritten) return { source, bad: { type: 'unwritten', read } };
 
-    if (at(layout.key, write) !== at(layout.key, read)) {
+    if (elementAt(layout.key, write) !== elementAt(layout.key, read)) {
       return { source, bad: { type: 'wrong-key', read, write } };
     }
     source[read] = write;

@@ -1,5 +1,5 @@
 import type { OrderGraph } from './graph.ts';
-import { at, none } from './ints.ts';
+import { elementAt, none } from './ints.ts';
 import { hasUnknownOutcome } from './operation.ts';
 
 /** `back` searches earlier operations, and `on` searches later ones. */
@@ -56,17 +56,17 @@ export class GraphSearch {
   }
 
   hasFound(operation: number): boolean {
-    return at(this.#from, operation) !== none;
+    return elementAt(this.#from, operation) !== none;
   }
 
   /** Returns the distance of a found operation from the origin, in links. */
   linksTo(operation: number): number {
-    return at(this.#links, operation);
+    return elementAt(this.#links, operation);
   }
 
   /** The operation from which another was found: one link nearer to the origin. */
   nearer(operation: number): number {
-    return at(this.#from, operation);
+    return elementAt(this.#from, operation);
   }
 
   /**
@@ -74,7 +74,7 @@ export class GraphSearch {
    * predecessor's index.
    */
   how(operation: number): number {
-    return at(this.#how, operation);
+    return elementAt(this.#how, operation);
   }
 
   /** Expands the search until nothing is left within `linksMax` links, or until it finds `target`. */
@@ -89,7 +89,7 @@ export class GraphSearch {
   /** Expands the search by one link. */
   #widenOnce(): void {
     for (const end = this.#found; this.#taken < end; this.#taken++) {
-      const operation = at(this.#queue, this.#taken);
+      const operation = elementAt(this.#queue, this.#taken);
       if (this.#direction === 'back') this.#widenBack(operation);
       else this.#widenOn(operation);
     }
@@ -109,42 +109,44 @@ export class GraphSearch {
     const { layout } = this.#graph;
     if (!this.#graph.isOperation(operation)) return;
 
-    const session = at(layout.session, operation);
+    const session = elementAt(layout.session, operation);
     if (!layout.isFinal(operation)) {
       this.#widenSessionBack(session, operation, operation);
       return;
     }
     for (let each = 0; each < layout.sessionCount; each++) {
-      this.#widenSessionBack(each, at(layout.start, each + 1), operation);
+      this.#widenSessionBack(each, elementAt(layout.start, each + 1), operation);
     }
   }
 
   #widenSessionBack(session: number, end: number, operation: number): void {
-    for (let earlier = at(this.#edge, session); earlier < end; earlier++) {
-      if (!hasUnknownOutcome(at(this.#graph.layout.code, earlier)))
+    for (let earlier = elementAt(this.#edge, session); earlier < end; earlier++) {
+      if (!hasUnknownOutcome(elementAt(this.#graph.layout.code, earlier)))
         this.#find(earlier, operation, sessionEdge);
     }
-    this.#edge[session] = Math.max(end, at(this.#edge, session));
+    this.#edge[session] = Math.max(end, elementAt(this.#edge, session));
   }
 
   #widenOn(operation: number): void {
     const { layout } = this.#graph;
     const isOperation = this.#graph.isOperation(operation);
     if (isOperation && layout.isFinal(operation)) return;
-    if (isOperation && !hasUnknownOutcome(at(layout.code, operation))) this.#widenSessionOn(operation);
+    if (isOperation && !hasUnknownOutcome(elementAt(layout.code, operation)))
+      this.#widenSessionOn(operation);
     for (const read of this.#graph.readersOf(operation)) this.#find(read, operation, readEdge);
   }
 
   /** Adds all later operations of the same session, and the final states. */
   #widenSessionOn(operation: number): void {
     const { session: sessions, sessionCount, start, count } = this.#graph.layout;
-    const session = at(sessions, operation);
-    const end = at(this.#edge, session);
+    const session = elementAt(sessions, operation);
+    const end = elementAt(this.#edge, session);
     for (let later = operation + 1; later < end; later++) this.#find(later, operation, sessionEdge);
     this.#edge[session] = Math.min(operation + 1, end);
 
     if (this.#hasFoundFinals) return;
-    for (let read = at(start, sessionCount); read < count; read++) this.#find(read, operation, sessionEdge);
+    for (let read = elementAt(start, sessionCount); read < count; read++)
+      this.#find(read, operation, sessionEdge);
     this.#hasFoundFinals = true;
   }
 
@@ -152,7 +154,7 @@ export class GraphSearch {
     if (this.hasFound(operation)) return;
     this.#from[operation] = from;
     this.#how[operation] = how;
-    this.#links[operation] = at(this.#links, from) + 1;
+    this.#links[operation] = elementAt(this.#links, from) + 1;
     this.#queue[this.#found++] = operation;
   }
 }

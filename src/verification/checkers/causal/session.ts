@@ -1,4 +1,4 @@
-import { code } from './operation.ts';
+import { operationCodes } from './operation.ts';
 import type { HistoryRecorder, Mark } from './recorder.ts';
 
 /** A write whose response was lost is `unknown`: it may take effect at any time, or never. */
@@ -15,23 +15,33 @@ export class CausalSession implements FinalState {
   }
 
   put(key: string, value: Mark, outcome: Outcome = 'acknowledged'): this {
-    this.#recorder.add(this.#number, outcome === 'unknown' ? code.unknownPut : code.put, key, value);
+    this.#recorder.add(
+      this.#number,
+      outcome === 'unknown' ? operationCodes.unknownPut : operationCodes.put,
+      key,
+      value,
+    );
     return this;
   }
 
   delete(key: string, id?: Mark, outcome: Outcome = 'acknowledged'): this {
-    this.#recorder.add(this.#number, outcome === 'unknown' ? code.unknownDelete : code.delete, key, id);
+    this.#recorder.add(
+      this.#number,
+      outcome === 'unknown' ? operationCodes.unknownDelete : operationCodes.delete,
+      key,
+      id,
+    );
     return this;
   }
 
   get(key: string, value: Mark): this {
-    this.#recorder.add(this.#number, code.get, key, value);
+    this.#recorder.add(this.#number, operationCodes.get, key, value);
     return this;
   }
 
   /** Records a read that found nothing. `by` is the id of the delete that it saw, if known. */
   absent(key: string, by?: Mark): this {
-    this.#recorder.add(this.#number, code.absent, key, by);
+    this.#recorder.add(this.#number, operationCodes.absent, key, by);
     return this;
   }
 }

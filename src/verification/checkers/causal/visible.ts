@@ -1,6 +1,6 @@
 import { groupIndexes } from './grouping.ts';
-import { at, none } from './ints.ts';
-import type { HistoryLayout } from './layout.ts';
+import { elementAt, none } from './ints.ts';
+import type { SessionOrderedHistory } from './layout.ts';
 
 /**
  * Groups writes into runs, one for each key and session in which they are visible, in session order. Only the
@@ -25,10 +25,10 @@ export class VisibleWrites {
    * write's key and session. @param source If those operations are reads, the write that each saw. If it is
    * omitted, the operations are the writes themselves.
    */
-  constructor(layout: HistoryLayout, where: Int32Array, source?: Int32Array) {
-    const keys = where.map((operation) => at(layout.key, operation));
-    this.where = groupIndexes(keys, layout.keyCount).order.map((index) => at(where, index));
-    this.writes = source === undefined ? this.where : this.where.map((read) => at(source, read));
+  constructor(layout: SessionOrderedHistory, where: Int32Array, source?: Int32Array) {
+    const keys = where.map((operation) => elementAt(layout.key, operation));
+    this.where = groupIndexes(keys, layout.keyCount).order.map((index) => elementAt(where, index));
+    this.writes = source === undefined ? this.where : this.where.map((read) => elementAt(source, read));
 
     this.first = new Int32Array(layout.keyCount + 1);
     const start: number[] = [];
@@ -36,42 +36,44 @@ export class VisibleWrites {
     let session = none;
 
     for (const [place, operation] of this.where.entries()) {
-      const isSameKey = key === at(layout.key, operation);
-      if (isSameKey && session === at(layout.session, operation)) continue;
+      const isSameKey = key === elementAt(layout.key, operation);
+      if (isSameKey && session === elementAt(layout.session, operation)) continue;
 
-      while (key < at(layout.key, operation)) {
+      while (key < elementAt(layout.key, operation)) {
         key++;
         this.first[key] = start.length;
       }
-      session = at(layout.session, operation);
+      session = elementAt(layout.session, operation);
       start.push(place);
     }
     this.first.fill(start.length, key + 1);
 
-    this.session = Int32Array.from(start, (place) => at(layout.session, at(this.where, place)));
+    this.session = Int32Array.from(start, (place) =>
+      elementAt(layout.session, elementAt(this.where, place)),
+    );
     this.start = Int32Array.from([...start, where.length]);
     this.#cursor = new Int32Array(start.length);
   }
 
   /** Resets the cursors for this key. */
   enter(key: number): void {
-    for (let run = at(this.first, key); run < at(this.first, key + 1); run++) {
-      this.#cursor[run] = at(this.start, run);
+    for (let run = elementAt(this.first, key); run < elementAt(this.first, key + 1); run++) {
+      this.#cursor[run] = elementAt(this.start, run);
     }
   }
 
   /** Returns the last write of a run that is visible at this vector clock entry, or `none`. */
   reach(run: number, entry: number): number {
-    const end = at(this.start, run + 1);
-    let cursor = at(this.#cursor, run);
-    while (cursor < end && at(this.where, cursor) <= entry) cursor++;
+    const end = elementAt(this.start, run + 1);
+    let cursor = elementAt(this.#cursor, run);
+    while (cursor < end && elementAt(this.where, cursor) <= entry) cursor++;
     this.#cursor[run] = cursor;
-    return cursor === at(this.start, run) ? none : at(this.writes, cursor - 1);
+    return cursor === elementAt(this.start, run) ? none : elementAt(this.writes, cursor - 1);
   }
 
   /** The write `count` places after the one that `reach` found, or `none` past the end. */
   after(run: number, count: number): number {
-    const place = at(this.#cursor, run) + count - 1;
-    return place < at(this.start, run + 1) ? at(this.writes, place) : none;
+    const place = elementAt(this.#cursor, run) + count - 1;
+    return place < elementAt(this.start, run + 1) ? elementAt(this.writes, place) : none;
   }
 }

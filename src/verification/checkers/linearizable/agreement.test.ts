@@ -4,7 +4,7 @@ import { checkLinearizable } from './check.ts';
 import type { Model } from './model.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import {
-  models,
+  linearizabilityModels,
   randomHistory,
   randomRegister,
   randomStore,
@@ -17,13 +17,18 @@ const seeds = 10_000;
 
 describe('the linearizability checker agrees with the reference definition', () => {
   it('agrees with the reference on histories of a register', () =>
-    agree('randomRegister', models.register, models.register, randomRegister));
+    agree(
+      'randomRegister',
+      linearizabilityModels.register,
+      linearizabilityModels.register,
+      randomRegister,
+    ));
   it('agrees with the reference on a store split by key', () =>
-    agree('randomStore', models.store, wholeStoreModel, randomStore));
+    agree('randomStore', linearizabilityModels.store, wholeStoreModel, randomStore));
   it('agrees with the reference on histories of an unpartitioned key-value store', () =>
     agree('randomStore', wholeStoreModel, wholeStoreModel, randomStore));
   it('agrees with the reference on histories of a ticket counter', () =>
-    agree('randomTickets', models.tickets, models.tickets, randomTickets));
+    agree('randomTickets', linearizabilityModels.tickets, linearizabilityModels.tickets, randomTickets));
 });
 
 function agree<State, Whole, Input, Output>(

@@ -1,4 +1,4 @@
-import { type CounterExample, counterExample } from './counter-example.ts';
+import { buildCounterExample, type CounterExample } from './counter-example.ts';
 import { limits } from './limits.ts';
 import type { Model } from './model.ts';
 import { type TimedOperation, validateOperations } from './operation.ts';
@@ -41,7 +41,7 @@ export function checkLinearizable<State, Input, Output>(
     steps += search.steps;
 
     if (finding === 'not-linearizable') {
-      return { type: 'not-linearizable', counterExample: counterExample(model, part, search.best) };
+      return { type: 'not-linearizable', counterExample: buildCounterExample(model, part, search.best) };
     }
     if (finding === 'undecided') isUndecided = true;
   }

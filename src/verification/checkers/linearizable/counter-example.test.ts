@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { type CounterExample, counterExample } from './counter-example.ts';
+import { buildCounterExample, type CounterExample } from './counter-example.ts';
 import { type RegisterInput, type RegisterOutput, registerModel } from './models/register.ts';
 import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
 import { LinearizationSearch } from './search.ts';
 import { parseDrawnHistory, parseRegisterCall } from './testing/drawn.ts';
-import { models, randomHistory, randomRegister } from './testing/random-history.ts';
+import { linearizabilityModels, randomHistory, randomRegister } from './testing/random-history.ts';
 import { isLinearizable } from './testing/reference.ts';
 
 const seeds = 2_000;
@@ -98,7 +98,7 @@ it('prints an operation of the longest linearization without a response that con
   const history = [buy('a', 0, 5, 1), buy('b', 1, 2, 0), buy('c', 6, 7, 2), buy('d', 8, 9, 2)];
   const search = new LinearizationSearch(ticketModel(), history);
   search.run(Number.POSITIVE_INFINITY);
-  expect(counterExample(ticketModel(), history, search.best).lines.slice(-2)).toEqual([
+  expect(buildCounterExample(ticketModel(), history, search.best).lines.slice(-2)).toEqual([
     'The longest order that fits: a buy, b buy, c buy -> 2. Then the next number is 3.',
     'd buy -> 2 cannot be placed.',
   ]);
@@ -107,10 +107,10 @@ it('prints an operation of the longest linearization without a response that con
 it('every counter-example is non-linearizable on its own', () => {
   for (let seed = 0; seed < seeds; seed++) {
     const history = randomHistory(seed, randomRegister);
-    if (isLinearizable(models.register, history)) continue;
+    if (isLinearizable(linearizabilityModels.register, history)) continue;
     const { operations, lines } = toldOf(history);
     const text = `randomHistory(${seed}, registerOf):\n${lines.join('\n')}`;
-    expect(isLinearizable(models.register, operations), text).toBe(false);
+    expect(isLinearizable(linearizabilityModels.register, operations), text).toBe(false);
   }
 });
 
@@ -123,5 +123,5 @@ function toldOf(
 ): CounterExample<RegisterInput, RegisterOutput> {
   const search = new LinearizationSearch(registerModel(), history);
   expect(search.run(Number.POSITIVE_INFINITY)).toBe('not-linearizable');
-  return counterExample(registerModel(), history, search.best);
+  return buildCounterExample(registerModel(), history, search.best);
 }

@@ -19,7 +19,7 @@ export interface CounterExample<Input, Output> {
 }
 
 /** @param best The longest valid linearization that was found for a part that is not linearizable. */
-export function counterExample<State, Input, Output>(
+export function buildCounterExample<State, Input, Output>(
   model: Model<State, Input, Output>,
   part: readonly TimedOperation<Input, Output>[],
   best: readonly number[],

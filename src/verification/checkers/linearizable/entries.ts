@@ -1,4 +1,4 @@
-import { at, none } from '../causal/ints.ts';
+import { elementAt, none } from '../causal/ints.ts';
 import type { TimedOperation } from './operation.ts';
 
 interface Event {
@@ -13,7 +13,7 @@ interface Event {
  * another operation had returned. Entries are numbered in time order. An operation without a response has a
  * time, but no entry in the list.
  */
-export class EntryList {
+export class CallReturnList {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   /** For a call, its return; for any other entry, `none`. */
@@ -35,7 +35,7 @@ export class EntryList {
     for (const [index, { operation, isReturn }] of events.entries()) {
       const entry = index + 1;
       this.#operationOf[entry] = operation;
-      if (isReturn) this.#returnOf[at(this.#callOf, operation)] = entry;
+      if (isReturn) this.#returnOf[elementAt(this.#callOf, operation)] = entry;
       else this.#callOf[operation] = entry;
 
       if (operations[operation]?.answer === undefined) continue;
@@ -50,30 +50,30 @@ export class EntryList {
   }
 
   get first(): number {
-    return at(this.#next, 0);
+    return elementAt(this.#next, 0);
   }
 
   after(entry: number): number {
-    return at(this.#next, entry);
+    return elementAt(this.#next, entry);
   }
 
   /** Whether the entry is a call. The first return ends the calls that may come next. */
   isCall(entry: number): boolean {
-    return at(this.#returnOf, entry) !== none;
+    return elementAt(this.#returnOf, entry) !== none;
   }
 
   operationOf(entry: number): number {
-    return at(this.#operationOf, entry);
+    return elementAt(this.#operationOf, entry);
   }
 
   callOf(operation: number): number {
-    return at(this.#callOf, operation);
+    return elementAt(this.#callOf, operation);
   }
 
   /** Removes an operation. The successor of its call can still be queried. */
   lift(operation: number): void {
     const call = this.callOf(operation);
-    this.#unlink(at(this.#returnOf, call));
+    this.#unlink(elementAt(this.#returnOf, call));
     this.#unlink(call);
   }
 
@@ -81,7 +81,7 @@ export class EntryList {
   unlift(operation: number): void {
     const call = this.callOf(operation);
     this.#relink(call);
-    this.#relink(at(this.#returnOf, call));
+    this.#relink(elementAt(this.#returnOf, call));
   }
 
   /**
@@ -102,12 +102,12 @@ export class EntryList {
   }
 
   #unlink(entry: number): void {
-    this.#link(at(this.#previous, entry), at(this.#next, entry));
+    this.#link(elementAt(this.#previous, entry), elementAt(this.#next, entry));
   }
 
   #relink(entry: number): void {
-    this.#next[at(this.#previous, entry)] = entry;
-    this.#previous[at(this.#next, entry)] = entry;
+    this.#next[elementAt(this.#previous, entry)] = entry;
+    this.#previous[elementAt(this.#next, entry)] = entry;
   }
 }
 

@@ -4,10 +4,15 @@ import { checkLinearizable } from './check.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
-import { type Mutation, registerMutations, storeMutations, ticketMutations } from './testing/mutations.ts';
 import {
+  type HistoryMutation,
+  registerMutations,
+  storeMutations,
+  ticketMutations,
+} from './testing/mutations.ts';
+import {
+  linearizabilityModels,
   linearizableHistory,
-  models,
   randomRegister,
   randomStore,
   randomTickets,
@@ -20,24 +25,27 @@ const seedsMax = 10_000;
 const wanted = 200;
 
 describe.each(registerMutations)('a register: $name', (mutation) => {
-  it('the mutation is detected', () => isFound(mutation, models.register, models.register, randomRegister));
+  it('the mutation is detected', () =>
+    isFound(mutation, linearizabilityModels.register, linearizabilityModels.register, randomRegister));
 });
 
 describe.each(storeMutations)('a store: $name', (mutation) => {
-  it('the mutation is detected', () => isFound(mutation, models.store, wholeStoreModel, randomStore));
+  it('the mutation is detected', () =>
+    isFound(mutation, linearizabilityModels.store, wholeStoreModel, randomStore));
 });
 
 describe.each(ticketMutations)('tickets: $name', (mutation) => {
-  it('the mutation is detected', () => isFound(mutation, models.tickets, models.tickets, randomTickets));
+  it('the mutation is detected', () =>
+    isFound(mutation, linearizabilityModels.tickets, linearizabilityModels.tickets, randomTickets));
 });
 
 it('accepts unmutated histories of a register, a store and a counter', () => {
   for (let seed = 0; seed < 500; seed++) {
     const text = `rightHistory(new Prng(${seed}), ...)`;
     const verdicts = [
-      checkLinearizable(models.register, historyOf(seed, randomRegister)),
-      checkLinearizable(models.store, historyOf(seed, randomStore)),
-      checkLinearizable(models.tickets, historyOf(seed, randomTickets)),
+      checkLinearizable(linearizabilityModels.register, historyOf(seed, randomRegister)),
+      checkLinearizable(linearizabilityModels.store, historyOf(seed, randomStore)),
+      checkLinearizable(linearizabilityModels.tickets, historyOf(seed, randomTickets)),
     ];
     expect(verdicts, text).toEqual(verdicts.map(() => ({ type: 'linearizable' })));
   }
@@ -45,7 +53,7 @@ it('accepts unmutated histories of a register, a store and a counter', () => {
 
 /** Expects the checker's verdict on each mutated history to match the reference definition. */
 function isFound<State, Whole, Input, Output>(
-  mutation: Mutation<Input, Output>,
+  mutation: HistoryMutation<Input, Output>,
   model: Model<State, Input, Output>,
   whole: Model<Whole, Input, Output>,
   objectOf: (prng: Prng) => AtomicObject<Input, Output>,

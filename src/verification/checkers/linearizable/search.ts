@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import { none } from '../causal/ints.ts';
-import { EntryList } from './entries.ts';
-import { ConfigurationMemo } from './memo.ts';
+import { CallReturnList } from './entries.ts';
+import { VisitedConfigurations } from './memo.ts';
 import type { Effect, Model } from './model.ts';
 import { PendingDependencies } from './needs.ts';
 import type { TimedOperation } from './operation.ts';
@@ -35,10 +35,10 @@ export class LinearizationSearch<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly TimedOperation<Input, Output>[];
   readonly #effects: readonly Effect[];
-  readonly #list: EntryList;
+  readonly #list: CallReturnList;
   readonly #pending: PendingOperations<Input, Output>;
   readonly #needs: PendingDependencies<State, Input, Output>;
-  readonly #memo = new ConfigurationMemo();
+  readonly #memo = new VisitedConfigurations();
   readonly #moves: Move<State>[] = [];
   #state: State;
   #key: string;
@@ -57,7 +57,7 @@ export class LinearizationSearch<State, Input, Output> {
     this.#model = model;
     this.#operations = operations;
     this.#effects = operations.map(({ input, answer }) => model.effect(input, answer));
-    this.#list = new EntryList(operations);
+    this.#list = new CallReturnList(operations);
     this.#pending = new PendingOperations(model, operations, (operation) => this.#list.callOf(operation));
     this.#needs = new PendingDependencies(model, operations, this.#pending);
     this.#state = model.initial();

@@ -6,7 +6,7 @@ import { LinearizationSearch } from './search.ts';
 import { asPending, CounterExampleShrinker } from './shrink.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import {
-  models,
+  linearizabilityModels,
   randomHistory,
   randomRegister,
   randomStore,
@@ -17,10 +17,11 @@ import { isLinearizable, longestOrder } from './testing/reference.ts';
 const seeds = 1_500;
 
 it('shrinks a register history to a minimal violation', () =>
-  holds('randomRegister', models.register, randomRegister));
-it('shrinks a store history to a minimal violation', () => holds('randomStore', models.store, randomStore));
+  holds('randomRegister', linearizabilityModels.register, randomRegister));
+it('shrinks a store history to a minimal violation', () =>
+  holds('randomStore', linearizabilityModels.store, randomStore));
 it('shrinks a ticket history to a minimal violation', () =>
-  holds('randomTickets', models.tickets, randomTickets));
+  holds('randomTickets', linearizabilityModels.tickets, randomTickets));
 
 function holds<State, Input, Output>(
   name: string,

@@ -1,7 +1,7 @@
 import { findDuplicateNumber, findWrongContent } from './contents.ts';
 import { agreedLog } from './finals.ts';
 import { type LogHistory, validateHistory } from './history.ts';
-import { observationsOf } from './observations.ts';
+import { entryObservationsOf } from './observations.ts';
 import { findRealTimeViolation } from './real-time.ts';
 import { findUnexplainedEntry } from './unexplained.ts';
 import type { LogViolation } from './violation.ts';
@@ -30,7 +30,7 @@ export function checkLog(history: LogHistory, options: LogCheckOptions = {}): Lo
   const log = agreedLog(history.finals);
   if (log !== undefined && 'kind' in log) return { ok: false, violation: log };
 
-  const observations = observationsOf(history);
+  const observations = entryObservationsOf(history);
   const violation =
     findDuplicateNumber(observations) ??
     findWrongContent(observations, log) ??

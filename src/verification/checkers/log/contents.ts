@@ -1,6 +1,6 @@
 import type { LogEntry } from './history.ts';
 import { type EntryObservation, isAppend } from './observations.ts';
-import { type LogViolation, quoted, violation } from './violation.ts';
+import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /** Checks that no number was assigned twice. `observations` must be sorted by number. */
 export function findDuplicateNumber(observations: readonly EntryObservation[]): LogViolation | undefined {
@@ -9,7 +9,7 @@ export function findDuplicateNumber(observations: readonly EntryObservation[]): 
     if (!isAppend(observation)) continue;
     if (last?.number === observation.number) {
       const both = [last.operation, observation.operation];
-      return violation('doubled', `Number ${observation.number} was given twice.`, both);
+      return logViolation('doubled', `Number ${observation.number} was given twice.`, both);
     }
     last = observation;
   }
@@ -32,7 +32,7 @@ export function findWrongContent(
       if (wrong !== undefined) return wrong;
     } else if (reported?.number === observation.number && reported.content !== observation.content) {
       const both = [reported.operation, observation.operation];
-      return violation(
+      return logViolation(
         'altered',
         `Two clients received different results for number ${observation.number}.`,
         both,
@@ -50,8 +50,10 @@ function wrongIn(
   const entry = log[number];
   if (entry === undefined) {
     const end = log.length === 0 ? 'is empty' : `ends with ${log.length - 1}`;
-    return violation('lost', `Number ${number} is not there: the log ${end}.`, [operation]);
+    return logViolation('lost', `Number ${number} is not there: the log ${end}.`, [operation]);
   }
   if (entry.content === content) return undefined;
-  return violation('altered', `Number ${number} is ${quoted(entry.content)} in the end.`, [operation]);
+  return logViolation('altered', `Number ${number} is ${quoteEntryContent(entry.content)} in the end.`, [
+    operation,
+  ]);
 }

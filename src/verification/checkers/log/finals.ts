@@ -1,5 +1,5 @@
 import type { FinalLog, LogEntry } from './history.ts';
-import { type LogViolation, quoted, violation } from './violation.ts';
+import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /** Returns the longest of the replicas' logs if they agree, or else the violation. */
 export function agreedLog(finals: readonly FinalLog[]): readonly LogEntry[] | undefined | LogViolation {
@@ -22,20 +22,20 @@ function gapIn({ replica, entries }: FinalLog): LogViolation | undefined {
   if (found === undefined) return undefined;
 
   const place = index === 0 ? 'at the beginning' : `behind ${entries[index - 1]?.number}`;
-  return violation('gap', `${replica} has number ${found.number} ${place}, where ${index} belongs.`);
+  return logViolation('gap', `${replica} has number ${found.number} ${place}, where ${index} belongs.`);
 }
 
 function differing(one: FinalLog, longest: FinalLog): LogViolation | undefined {
   const index = one.entries.findIndex(({ content }, place) => content !== longest.entries[place]?.content);
   if (index >= 0) {
-    const here = quoted(one.entries[index]?.content ?? '');
-    const there = quoted(longest.entries[index]?.content ?? '');
+    const here = quoteEntryContent(one.entries[index]?.content ?? '');
+    const there = quoteEntryContent(longest.entries[index]?.content ?? '');
     const sentence = `Number ${index} is ${here} at ${one.replica} and ${there} at ${longest.replica}.`;
-    return violation('diverged', sentence);
+    return logViolation('diverged', sentence);
   }
 
   if (one.entries.length === longest.entries.length) return undefined;
   const has = one.entries.length;
   const all = longest.entries.length;
-  return violation('diverged', `${one.replica} has ${has} entries and ${longest.replica} has ${all}.`);
+  return logViolation('diverged', `${one.replica} has ${has} entries and ${longest.replica} has ${all}.`);
 }

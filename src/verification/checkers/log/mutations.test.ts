@@ -3,13 +3,13 @@ import { Prng } from '../../../foundation/std/index.ts';
 import { checkLog } from './check.ts';
 import { isValidLogHistory } from './testing/definition.ts';
 import { shortHistory } from './testing/model-log.ts';
-import { mutations } from './testing/mutations.ts';
+import { logHistoryMutations } from './testing/mutations.ts';
 
 const seedsMax = 20_000;
 /** The number of incorrect histories to test for each mutation. */
 const wanted = 300;
 
-describe.each(mutations)('$name', ({ changed, kinds }) => {
+describe.each(logHistoryMutations)('$name', ({ changed, kinds }) => {
   it('the mutation is detected with an expected violation kind', () => {
     let wrong = 0;
     for (let seed = 0; seed < seedsMax && wrong < wanted; seed++) {
@@ -39,7 +39,8 @@ it('agrees with the reference definition on histories with several mutations', (
     const prng = new Prng(seed);
     let history = shortHistory(seed);
     for (let changes = prng.below(4); changes > 0; changes--) {
-      history = mutations[prng.below(mutations.length)]?.changed(history, prng) ?? history;
+      history =
+        logHistoryMutations[prng.below(logHistoryMutations.length)]?.changed(history, prng) ?? history;
     }
     const verdict = checkLog(history);
     expect(verdict.ok, `seed ${seed}: ${JSON.stringify(verdict)}`).toBe(isValidLogHistory(history));

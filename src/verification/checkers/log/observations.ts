@@ -14,7 +14,7 @@ export interface EntryObservation {
 }
 
 /** Returns the observations sorted by number. An operation without a number or a response has none. */
-export function observationsOf({ appends, reads }: LogHistory): readonly EntryObservation[] {
+export function entryObservationsOf({ appends, reads }: LogHistory): readonly EntryObservation[] {
   const observations: EntryObservation[] = [];
   for (const operation of appends) {
     const { callMs, input, answer } = operation;

@@ -1,5 +1,5 @@
 import { type EntryObservation, isAppend } from './observations.ts';
-import { type LogViolation, violation } from './violation.ts';
+import { type LogViolation, logViolation } from './violation.ts';
 
 /**
  * Checks that the numbers follow real time: no entry may provably have been appended after a higher one
@@ -35,14 +35,14 @@ function late(observation: EntryObservation, known: EntryObservation): LogViolat
   const sentence = isAppend(observation)
     ? `Number ${observation.number} was got ${when}.`
     : `Nothing was found at ${observation.number} ${when}.`;
-  return violation(kindOf(observation), sentence, [known.operation, observation.operation]);
+  return logViolation(kindOf(observation), sentence, [known.operation, observation.operation]);
 }
 
 function early(observation: EntryObservation, firstNumber: number): LogViolation {
   const what = isAppend(observation) ? 'was given again' : 'was not found';
   const { number } = observation;
   const sentence = `Number ${number} ${what}: the log had ${firstNumber} entries at the beginning.`;
-  return violation(kindOf(observation), sentence, [observation.operation]);
+  return logViolation(kindOf(observation), sentence, [observation.operation]);
 }
 
 function kindOf(observation: EntryObservation): 'reordered' | 'stale-read' {

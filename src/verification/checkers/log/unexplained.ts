@@ -1,7 +1,7 @@
 import type { Append, LogEntry } from './history.ts';
 import { limits } from './limits.ts';
 import { type EntryObservation, isAppend } from './observations.ts';
-import { type LogViolation, quoted, violation } from './violation.ts';
+import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /**
  * Checks that every entry whose number no client received can be explained by a request without a response,
@@ -63,16 +63,16 @@ function openEntries(
 }
 
 function because(appends: readonly Append[], number: number, content: string): LogViolation {
-  const what = `Number ${number} is ${quoted(content)}, which`;
+  const what = `Number ${number} is ${quoteEntryContent(content)}, which`;
   const matching = appends.filter(({ input }) => input === content);
-  if (matching.length === 0) return violation('unexplained', `${what} no client requested.`);
+  if (matching.length === 0) return logViolation('unexplained', `${what} no client requested.`);
 
   const shown = matching
     .toSorted((one, other) => rankOf(one) - rankOf(other))
     .slice(0, limits.candidatesMax);
   const count = shown.length < matching.length ? `, ${shown.length} of ${matching.length}` : '';
   const sentence = `${what} no request explains. Those that requested it${count}:`;
-  return violation('unexplained', sentence, shown);
+  return logViolation('unexplained', sentence, shown);
 }
 
 /**

@@ -28,7 +28,7 @@ export interface LogViolation {
 /** An operation that can appear in the diagram of a violation. */
 export type DrawnOperation = Append | NumberRead;
 
-export function violation(
+export function logViolation(
   kind: LogViolationKind,
   sentence: string,
   operations: readonly DrawnOperation[] = [],
@@ -38,14 +38,14 @@ export function violation(
   return { kind, lines: [sentence, ...picture] };
 }
 
-export function quoted(content: string): string {
+export function quoteEntryContent(content: string): string {
   return truncateText(JSON.stringify(content));
 }
 
 function describe({ input, answer }: DrawnOperation): string {
-  const operation = typeof input === 'number' ? `read ${input}` : `append ${quoted(input)}`;
+  const operation = typeof input === 'number' ? `read ${input}` : `append ${quoteEntryContent(input)}`;
   if (answer === undefined) return operation;
   const { output } = answer;
   if (output === null) return `${operation} -> nothing`;
-  return `${operation} -> ${typeof input === 'number' ? quoted(`${output}`) : output}`;
+  return `${operation} -> ${typeof input === 'number' ? quoteEntryContent(`${output}`) : output}`;
 }

@@ -1,5 +1,5 @@
-import type { Call } from './call.ts';
-import { leavesOf, mapLeaves } from './values.ts';
+import type { SimulatedCall } from './call.ts';
+import { jsonLeavesOf, mapLeaves } from './values.ts';
 
 const textLengthMin = 4;
 const numberMin = 1_000;
@@ -15,16 +15,16 @@ const isDistinctive = (value: unknown): boolean =>
     : typeof value === 'number' && value >= numberMin;
 
 /** Translates between the random ids and tokens of a recorded run and those of its replay. */
-export class Aliases {
+export class ReplayIdTranslator {
   readonly #actual = new Map<unknown, unknown>();
   readonly #recorded = new Map<unknown, unknown>();
 
   /** Compares a step's recorded and replayed results. Values that differ at the same path become aliases. */
   learn(recorded: unknown, actual: unknown): void {
-    const byPath = new Map(leavesOf(actual).map(({ path, value }) => [path.join(), value]));
+    const byPath = new Map(jsonLeavesOf(actual).map(({ path, value }) => [path.join(), value]));
     const present = new Set(byPath.values());
 
-    for (const { path, value } of leavesOf(recorded)) {
+    for (const { path, value } of jsonLeavesOf(recorded)) {
       const other = byPath.get(path.join());
       const isPair = isDistinctive(value) && isDistinctive(other) && !present.has(value);
       if (!isPair || this.#actual.has(value) || this.#recorded.has(other)) continue;
@@ -41,7 +41,7 @@ export class Aliases {
     return translate(value, this.#recorded);
   }
 
-  actualCall({ operation, ...data }: Call): Call {
+  actualCall({ operation, ...data }: SimulatedCall): SimulatedCall {
     return { operation, ...this.toActual(data) };
   }
 }

@@ -1,7 +1,7 @@
 import type { JsonSchema } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
-import type { Run } from '../run.ts';
-import type { Tables } from '../tables/store.ts';
+import type { SimulationRun } from '../run.ts';
+import type { RowsByTable } from '../tables/store.ts';
 
 /** Who makes a call. Reports show only the name. */
 export interface Caller {
@@ -15,15 +15,15 @@ export interface Caller {
 }
 
 /** Where a call is sent. */
-export interface Destination {
-  readonly run: Run;
+export interface CallDestination {
+  readonly run: SimulationRun;
   /** Whether the call must go to `address`, once. Otherwise it may use a gateway and be retried. */
   readonly isDirect: boolean;
   /** The base URL of the chosen instance of a service. */
   address(service: string): string;
 }
 
-export interface Reply {
+export interface CallReply {
   /** The HTTP status, or 0 if no response arrived. */
   readonly status: number;
   /** The name of a failure, such as `not_found`. The default is the status. */
@@ -51,7 +51,7 @@ export interface CallableOperation {
   /** Whether this is a workload's action other than a call. No faults are injected into it. */
   readonly isPreparation?: boolean | undefined;
   /** Runs in the client's simulated process. A rejection counts as a reply with status 0. */
-  send(call: Call, destination: Destination): Promise<Reply>;
+  send(call: SimulatedCall, destination: CallDestination): Promise<CallReply>;
 }
 
 /** An HTTP operation for which calls can be generated. */
@@ -70,7 +70,7 @@ export interface DescribedOperation extends CallableOperation {
 }
 
 /** When a call is replayed, the random ids and tokens in it are replaced by those of the new run. */
-export interface Call {
+export interface SimulatedCall {
   readonly operation: CallableOperation;
   /** JSON data. Reports show it, apart from fields that are named like secrets. */
   readonly input: unknown;
@@ -89,21 +89,21 @@ export interface Call {
 }
 
 /** A call that has been made, with the rows that it added or changed. */
-export interface Step {
-  readonly call: Call;
-  readonly reply: Reply;
+export interface ExecutedCall {
+  readonly call: SimulatedCall;
+  readonly reply: CallReply;
   /**
    * The rows that the call wrote, plus pseudo-tables: `outside` for the bodies of its outside requests,
    * `secrets` for the secrets in those and in mails, and `issued` for the responses of outside APIs.
    */
-  readonly written: Tables;
+  readonly written: RowsByTable;
 }
 
-export interface Situation {
+export interface CallSourceContext {
   /** How many times the explorer has restarted from the initial state. */
   readonly walk: number;
-  readonly history: readonly Step[];
-  readonly tables: Tables;
+  readonly history: readonly ExecutedCall[];
+  readonly tables: RowsByTable;
   /** What the scenario's `setup` returned. */
   readonly given: unknown;
   readonly random: Prng;
@@ -128,13 +128,13 @@ export interface CallSource {
    * Returns the calls to try in this state. An empty list ends the walk (the current sequence of calls). Runs
    * outside the simulation.
    */
-  propose(situation: Situation): Promise<Call[]>;
+  propose(situation: CallSourceContext): Promise<SimulatedCall[]>;
 }
 
-export const isSuccess = ({ status }: Reply): boolean => status > 0 && status < 400;
+export const isSuccessReply = ({ status }: CallReply): boolean => status > 0 && status < 400;
 
 /** Whether the caller cannot tell if the call took effect. */
-export const isUnknown = ({ status }: Reply): boolean => status === 0 || status >= 500;
+export const isReplyOutcomeUnknown = ({ status }: CallReply): boolean => status === 0 || status >= 500;
 
-export const outcomeOf = (reply: Reply): string =>
-  isSuccess(reply) ? 'ok' : (reply.reason ?? String(reply.status || 'no response'));
+export const replyOutcomeOf = (reply: CallReply): string =>
+  isSuccessReply(reply) ? 'ok' : (reply.reason ?? String(reply.status || 'no response'));

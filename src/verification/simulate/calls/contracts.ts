@@ -11,10 +11,10 @@ import { type JsonSchema, jsonSchemaOf } from '../../../application/api/schemas/
 import { validateJson } from '../../../foundation/schema/index.ts';
 import { describeError, errorCodes, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Call, Caller, DescribedOperation, Destination, Reply } from './call.ts';
-import { fileMaker } from './files.ts';
-import { cookiesOf } from './http.ts';
-import { jsonOf } from './values.ts';
+import type { CallDestination, Caller, CallReply, DescribedOperation, SimulatedCall } from './call.ts';
+import { formFileFactory } from './files.ts';
+import { parseCookieHeaders } from './http.ts';
+import { stringifyLeniently } from './values.ts';
 
 /** What a typed client's `response` method resolves to. */
 export interface TypedResponse {
@@ -30,10 +30,14 @@ type Method = ((input: unknown, options: CallOptions) => AsyncIterable<unknown>)
 const keyHeader = 'idempotency-key';
 
 /** Describes one operation of a contract. `extra` has options for each of its calls. */
-export function operationOf(api: Api, binding: Binding, extra: CallOptions = {}): DescribedOperation {
+export function describeContractOperation(
+  api: Api,
+  binding: Binding,
+  extra: CallOptions = {},
+): DescribedOperation {
   const { name, method, path, auth, operation } = binding;
   const { input } = operation;
-  const withFiles = fileMaker(operation);
+  const withFiles = formFileFactory(operation);
 
   return {
     name: `${api.name}.${name}`,
@@ -73,7 +77,12 @@ function headersOf({ operation }: Binding): JsonSchema | undefined {
   };
 }
 
-function optionsOf(api: Api, { auth, operation }: Binding, call: Call, { run }: Destination): CallOptions {
+function optionsOf(
+  api: Api,
+  { auth, operation }: Binding,
+  call: SimulatedCall,
+  { run }: CallDestination,
+): CallOptions {
   const { caller } = call;
   const { [keyHeader]: key, ...others } = call.headers ?? {};
   const isKeyed = operation.idempotencyKey === 'header';
@@ -112,7 +121,7 @@ function gatewayUserOf({ name, token = '' }: Caller): CallOptions['user'] {
 }
 
 /** A client without retries, circuit breakers or any other state that would outlast a trial. */
-function directClient(api: Api, options: CallOptions, { run, address }: Destination): object {
+function directClient(api: Api, options: CallOptions, { run, address }: CallDestination): object {
   // A call with a token may need the gateway, because only the gateway can turn a token into a user.
   const hasToken = Object.keys(options.headers ?? {}).some((name) => /^authorization$/i.test(name));
   const needsGateway =
@@ -143,7 +152,7 @@ function directClient(api: Api, options: CallOptions, { run, address }: Destinat
 }
 
 /** Waits only briefly for the first item, because a stream of notifications may never send one. */
-async function openStream(open: Method, input: unknown, options: CallOptions): Promise<Reply> {
+async function openStream(open: Method, input: unknown, options: CallOptions): Promise<CallReply> {
   const signal = AbortSignal.timeout(limits.streamWaitMs);
   try {
     for await (const _ of open(input, { ...options, signal })) break;
@@ -153,13 +162,13 @@ async function openStream(open: Method, input: unknown, options: CallOptions): P
   return { status: 200 };
 }
 
-export function replyOfResponse({ status, headers, value }: TypedResponse): Reply {
-  const cookies = cookiesOf([headers['set-cookie'] ?? []].flat() as string[]);
+export function replyOfResponse({ status, headers, value }: TypedResponse): CallReply {
+  const cookies = parseCookieHeaders([headers['set-cookie'] ?? []].flat() as string[]);
   const hasJson = value !== undefined && !(value instanceof Response);
-  return { status, cookies, body: hasJson ? JSON.parse(jsonOf(value)) : undefined };
+  return { status, cookies, body: hasJson ? JSON.parse(stringifyLeniently(value)) : undefined };
 }
 
-export function replyOfError(error: unknown): Reply {
+export function replyOfError(error: unknown): CallReply {
   if (!(error instanceof HoldfastError)) return { status: 0, body: describeError(error) };
   const reason = error instanceof ApiError ? error.reason : error.code;
   return { status: errorCodes[error.code].httpStatus, reason, body: error.message };

@@ -1,23 +1,23 @@
 import type { Operation } from '../../../application/api/index.ts';
 import {
-  choicesOf,
-  fieldsOf,
-  isFile,
+  isFileSchema,
   type JsonSchema,
   jsonSchemaOf,
+  schemaAlternativesOf,
+  schemaFieldsOf,
 } from '../../../application/api/schemas/index.ts';
 
 /**
  * Calls are JSON, so each file of a form is represented by a string. Returns a function that turns those
  * strings into files.
  */
-export function fileMaker({ form, input }: Operation): (value: unknown) => unknown {
+export function formFileFactory({ form, input }: Operation): (value: unknown) => unknown {
   const root = (form && input && jsonSchemaOf(input, 'input')) || {};
-  const fileFields = [...fieldsOf(root, root)].filter(([, { schema }]) => isFile(schema, root));
+  const fileFields = [...schemaFieldsOf(root, root)].filter(([, { schema }]) => isFileSchema(schema, root));
   if (fileFields.length === 0) return (value) => value;
 
   const typeOf = (schema: JsonSchema): string | undefined =>
-    choicesOf(schema, root)
+    schemaAlternativesOf(schema, root)
       .map(({ contentMediaType, items }) =>
         items ? typeOf(items) : (contentMediaType as string | undefined),
       )

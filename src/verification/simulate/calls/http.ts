@@ -1,18 +1,18 @@
 import { parseSetCookie } from 'cookie';
-import type { Reply } from './call.ts';
+import type { CallReply } from './call.ts';
 import { parseIfJson } from './values.ts';
 
 /** Returns the cookies to which the `Set-Cookie` headers assign a value. */
-export function cookiesOf(headers: readonly string[]): Reply['cookies'] {
+export function parseCookieHeaders(headers: readonly string[]): CallReply['cookies'] {
   const cookies = headers.map((header) => parseSetCookie(header)).filter(({ value }) => value);
   if (cookies.length === 0) return undefined;
   return Object.fromEntries(cookies.map(({ name, value = '' }) => [name, value]));
 }
 
 /** Reads a response. A stream of events may never end, so it is closed unread. */
-export async function replyOf(response: Response): Promise<Reply> {
+export async function replyFromFetchResponse(response: Response): Promise<CallReply> {
   const { status, headers } = response;
-  const cookies = cookiesOf(headers.getSetCookie());
+  const cookies = parseCookieHeaders(headers.getSetCookie());
   if (headers.get('content-type')?.startsWith('text/event-stream')) {
     response.body?.cancel().catch(() => {});
     return { status, cookies };

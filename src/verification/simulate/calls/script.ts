@@ -1,23 +1,26 @@
-import type { Tables } from '../tables/store.ts';
-import { Aliases } from './aliases.ts';
-import type { Call, CallSource, Reply } from './call.ts';
+import type { RowsByTable } from '../tables/store.ts';
+import { ReplayIdTranslator } from './aliases.ts';
+import type { CallReply, CallSource, SimulatedCall } from './call.ts';
 
 /** How many earlier and later calls of a script are raced against its next call. */
 const neighbours = 3;
 
 export interface RecordedCall {
-  readonly call: Call;
-  readonly reply: Reply;
+  readonly call: SimulatedCall;
+  readonly reply: CallReply;
 }
 
 /** Other sources of the ids in recorded calls, besides earlier responses. */
 export interface RecordedContext {
   readonly given?: unknown;
-  readonly tables?: Tables | undefined;
+  readonly tables?: RowsByTable | undefined;
 }
 
 /** Repeats recorded calls in order, with the ids and tokens of the new responses. */
-export function scriptOf(recorded: readonly RecordedCall[], context: RecordedContext = {}): CallSource {
+export function scriptedCallSource(
+  recorded: readonly RecordedCall[],
+  context: RecordedContext = {},
+): CallSource {
   const operations = new Map(recorded.map(({ call: { operation } }) => [operation.name, operation]));
 
   return {
@@ -27,7 +30,7 @@ export function scriptOf(recorded: readonly RecordedCall[], context: RecordedCon
       const next = history.length;
       if (next >= recorded.length) return [];
 
-      const aliases = new Aliases();
+      const aliases = new ReplayIdTranslator();
       aliases.learn(context.given, given);
       for (const [index, { reply }] of history.entries()) aliases.learn(recorded[index]?.reply, reply);
       aliases.learn(generatedValues(context.tables ?? {}), tables);
@@ -43,7 +46,7 @@ export function scriptOf(recorded: readonly RecordedCall[], context: RecordedCon
  * Keeps only the columns with tokens, secrets and one-time passwords, which a workload may read from a table
  * instead of from a mail.
  */
-function generatedValues(tables: Tables): Tables {
+function generatedValues(tables: RowsByTable): RowsByTable {
   const keep = (row: object): Record<string, unknown> =>
     Object.fromEntries(Object.entries(row).filter(([column]) => /token|secret|otp/i.test(column)));
   return Object.fromEntries(Object.entries(tables).map(([name, rows]) => [name, rows.map(keep)]));

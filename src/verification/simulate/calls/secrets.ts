@@ -1,5 +1,5 @@
-import type { Row } from '../tables/store.ts';
-import { leavesOf } from './values.ts';
+import type { TableRow } from '../tables/store.ts';
+import { jsonLeavesOf } from './values.ts';
 
 const secretsMax = 6;
 
@@ -8,8 +8,8 @@ const secret =
   /[?&](?<name>\w+)=(?<value>[\w.~-]{5,}[\w-])|(?<token>\b(?=[\w-]*\d)[\w-]{16,})|\b(?<code>\d{6,8})\b/g;
 
 /** The tokens and one-time codes that a user would copy from messages, such as a mail with a link. */
-export function secretsIn(messages: readonly unknown[]): Row[] {
-  const texts = leavesOf(messages).flatMap(({ value }) => (typeof value === 'string' ? value : []));
+export function extractTokensAndCodes(messages: readonly unknown[]): TableRow[] {
+  const texts = jsonLeavesOf(messages).flatMap(({ value }) => (typeof value === 'string' ? value : []));
   // A secret that fills a whole field is skipped: it is already known under that field's name.
   const matches = texts.flatMap((text) => [...text.matchAll(secret)].filter(([match]) => match !== text));
 

@@ -1,5 +1,5 @@
 /** A scalar inside JSON data. */
-export interface Leaf {
+export interface JsonLeaf {
   /** Indexes of arrays are numbers. */
   readonly path: readonly (string | number)[];
   readonly value: unknown;
@@ -21,16 +21,17 @@ export function parseIfJson(text: string): unknown {
 }
 
 /** Returns all scalars in a value, including those in JSON texts, which columns often hold. */
-export function leavesOf(given: unknown, path: Leaf['path'] = []): Leaf[] {
+export function jsonLeavesOf(given: unknown, path: JsonLeaf['path'] = []): JsonLeaf[] {
   const value = typeof given === 'string' ? parseIfJson(given) : given;
-  if (Array.isArray(value)) return value.flatMap((item, index) => leavesOf(item, [...path, index]));
+  if (Array.isArray(value)) return value.flatMap((item, index) => jsonLeavesOf(item, [...path, index]));
   if (isRecord(value))
-    return Object.entries(value).flatMap(([key, item]) => leavesOf(item, [...path, key]));
+    return Object.entries(value).flatMap(([key, item]) => jsonLeavesOf(item, [...path, key]));
   return value === undefined ? [] : [{ path, value }];
 }
 
 /** The path without the indexes of arrays. */
-export const fieldsOf = ({ path }: Leaf): string[] => path.filter((key) => typeof key === 'string');
+export const fieldNamesInPath = ({ path }: JsonLeaf): string[] =>
+  path.filter((key) => typeof key === 'string');
 
 export function mapLeaves<T>(value: T, change: (leaf: unknown) => unknown): T {
   if (Array.isArray(value)) return value.map((item) => mapLeaves(item, change)) as T;
@@ -41,7 +42,7 @@ export function mapLeaves<T>(value: T, change: (leaf: unknown) => unknown): T {
 }
 
 /** The lower-case singular words of a name or a path: `voucherCodes` gives `voucher` and `code`. */
-export function wordsOf(name: string): string[] {
+export function splitIntoSingularWords(name: string): string[] {
   const words =
     name
       .replace(/([a-z])([A-Z])/g, '$1 $2')
@@ -51,5 +52,5 @@ export function wordsOf(name: string): string[] {
 }
 
 /** Unlike `JSON.stringify`, this accepts a bigint and undefined. */
-export const jsonOf = (value: unknown): string =>
+export const stringifyLeniently = (value: unknown): string =>
   JSON.stringify(value, (_, item) => (typeof item === 'bigint' ? String(item) : item)) ?? '';

@@ -1,5 +1,5 @@
 import type { CallableOperation, DescribedOperation } from './call.ts';
-import { wordsOf } from './values.ts';
+import { splitIntoSingularWords } from './values.ts';
 
 const webhookWord = /^(webhook|hook|callback|ipn)$/;
 
@@ -12,5 +12,7 @@ export const eventIdField = /^((event|delivery|notification)_?)?id$/i;
 /** Whether the operation's name suggests that it is a webhook, called by an outside provider. */
 export function isWebhook(operation: CallableOperation): boolean {
   const { name, method, path = '' } = operation as Partial<DescribedOperation>;
-  return method === 'POST' && wordsOf(`${name} ${path}`).some((word) => webhookWord.test(word));
+  return (
+    method === 'POST' && splitIntoSingularWords(`${name} ${path}`).some((word) => webhookWord.test(word))
+  );
 }

@@ -1,11 +1,16 @@
 import { CompiledQuery, type KyselyPlugin } from 'kysely';
 import type { Api, Binding, CallOptions } from '../../../application/api/index.ts';
 import { operationName } from '../outcomes.ts';
-import type { Run } from '../run.ts';
+import type { SimulationRun } from '../run.ts';
 import type { Simulated } from '../scenario.ts';
-import type { Call, CallableOperation, Reply } from './call.ts';
-import { operationOf, replyOfError, replyOfResponse, type TypedResponse } from './contracts.ts';
-import { cookiesOf, replyOf } from './http.ts';
+import type { CallableOperation, CallReply, SimulatedCall } from './call.ts';
+import {
+  describeContractOperation,
+  replyOfError,
+  replyOfResponse,
+  type TypedResponse,
+} from './contracts.ts';
+import { parseCookieHeaders, replyFromFetchResponse } from './http.ts';
 import type { RecordedCall } from './script.ts';
 import { parseIfJson } from './values.ts';
 
@@ -17,14 +22,14 @@ interface HttpInput {
   readonly body?: unknown;
 }
 
-const done: Reply = { status: 200 };
+const done: CallReply = { status: 200 };
 
 /** Notes what a workload does, so that the explorer can repeat it call by call. */
 export class WorkloadRecorder {
-  readonly #run: Run;
+  readonly #run: SimulationRun;
   readonly #calls: Promise<RecordedCall>[] = [];
 
-  constructor(run: Run) {
+  constructor(run: SimulationRun) {
     this.#run = run;
   }
 
@@ -50,12 +55,12 @@ export class WorkloadRecorder {
     return Promise.all(this.#calls);
   }
 
-  #note(call: Call | Promise<Call>, replying: Promise<Reply>): void {
+  #note(call: SimulatedCall | Promise<SimulatedCall>, replying: Promise<CallReply>): void {
     const both = Promise.all([call, replying.catch(replyOfError)]);
     this.#calls.push(both.then(([made, reply]) => ({ call: made, reply })));
   }
 
-  #prepare<T>(name: string, input: T, act: (run: Run, input: T) => unknown): void {
+  #prepare<T>(name: string, input: T, act: (run: SimulationRun, input: T) => unknown): void {
     const send: CallableOperation['send'] = async (call, { run }) => {
       await act(run, call.input as T);
       return done;
@@ -80,9 +85,9 @@ export class WorkloadRecorder {
       const { user, cookies, file, idempotencyKey = crypto.randomUUID() } = options;
       const key = binding.operation.idempotencyKey === 'header' && { 'idempotency-key': idempotencyKey };
       const call = {
-        operation: operationOf(api, binding, file ? { file } : {}),
+        operation: describeContractOperation(api, binding, file ? { file } : {}),
         input: structuredClone(input),
-        headers: { ...key, ...options.headers } as Call['headers'],
+        headers: { ...key, ...options.headers } as SimulatedCall['headers'],
         caller: user || cookies ? { name: String(user?.id ?? 'a user'), user, cookies } : undefined,
       };
       const responding = original.response(input, options) as Promise<TypedResponse>;
@@ -106,14 +111,14 @@ export class WorkloadRecorder {
     const call = {
       operation: httpOperation(service, method, service + path),
       input: { path, body: json === undefined ? options.body : parseIfJson(JSON.stringify(json)) },
-      headers: { ...type, ...options.headers } as Call['headers'],
+      headers: { ...type, ...options.headers } as SimulatedCall['headers'],
     };
 
     const responding = this.#run.simulated.request(service, options);
     const replying = responding.then((response) => ({
       status: response.status,
       body: parseIfJson(response.text()),
-      cookies: cookiesOf([response.headers['set-cookie'] ?? []].flat()),
+      cookies: parseCookieHeaders([response.headers['set-cookie'] ?? []].flat()),
     }));
     this.#note(call, replying);
     return responding;
@@ -139,7 +144,7 @@ export class WorkloadRecorder {
     });
     this.#note(
       call,
-      responding.then((response) => replyOf(response.clone())),
+      responding.then((response) => replyFromFetchResponse(response.clone())),
     );
   }
 
@@ -170,7 +175,7 @@ function httpOperation(service: string, method: string, place: string): Callable
       const { path, body } = input as HttpInput;
       const isRaw = typeof body === 'string' || body instanceof Uint8Array;
       const bytes = isRaw ? (body as string) : (JSON.stringify(body) ?? null);
-      return replyOf(
+      return replyFromFetchResponse(
         await fetch(address(service) + path, { method, headers, body: bytes, redirect: 'manual' }),
       );
     },

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { Budget } from './budget.ts';
+import { ExplorationBudget } from './budget.ts';
 
 const operations = [{ method: 'POST' }, { method: 'PUT' }, { method: 'GET' }];
 
 /** Lets one operation spend for as long as it may, up to a hundred rounds. */
 async function spendGreedily(isScript) {
   const spending = { trials: 0, starts: 0, work: 0 };
-  const budget = new Budget(spending, { operations, isScript });
+  const budget = new ExplorationBudget(spending, { operations, isScript });
   const spend = async () => {
     spending.work += 50_000;
   };

@@ -1,14 +1,14 @@
 import type { CallSource } from '../calls/call.ts';
 import { limits } from './limits.ts';
-import type { Sessions } from './sessions.ts';
+import type { ExplorationSessionProvider } from './sessions.ts';
 
-type Spending = Pick<Sessions, 'trials' | 'starts' | 'work'>;
+type Spending = Pick<ExplorationSessionProvider, 'trials' | 'starts' | 'work'>;
 
 /**
  * Bounds an exploration of generated calls. It counts trials and simulated events, not time, so that the
  * result does not depend on the machine. A script is always explored to its end.
  */
-export class Budget {
+export class ExplorationBudget {
   /** The operations whose checks have used up their share of the work. */
   readonly exhausted = new Set<string>();
   readonly #spending: Spending;

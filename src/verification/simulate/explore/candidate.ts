@@ -1,57 +1,65 @@
-import { type Call, outcomeOf } from '../calls/call.ts';
-import { fieldsOf, leavesOf } from '../calls/values.ts';
-import { isBookkeeping, isHandoff, isPlatformTable } from '../points.ts';
+import { replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
+import { fieldNamesInPath, jsonLeavesOf } from '../calls/values.ts';
+import { isBackgroundWorkCommit, isPlatformTable, touchesOnlyPlatformTables } from '../points.ts';
 import type { Interruption } from './checks/faults.ts';
-import { type Circumstances, circumstancesOf } from './circumstances.ts';
+import { type BranchingConditions, branchingConditionsOf } from './circumstances.ts';
 import { limits } from './limits.ts';
-import { hasEffect, type Observation, type PassedPoint } from './observation.ts';
+import { hasEffect, type TrialObservation, type VisitedFaultPoint } from './observation.ts';
 
 /** A call that has been run on its own, without faults, in the current state. */
-export interface Candidate extends Circumstances {
-  readonly call: Call;
-  readonly alone: Observation;
+export interface CandidateCall extends BranchingConditions {
+  readonly call: SimulatedCall;
+  readonly alone: TrialObservation;
   /** A signature that is equal for calls that take the same path through the same operation. */
   readonly behaviour: string;
   readonly isWriter: boolean;
 }
 
 /** Returns a signature of a trial's outcomes and statements, which ignores values and loop counts. */
-export function executionSignatureOf({ replies, points, added, removed }: Observation): string {
-  const own = points.filter((point) => point.phase === 'after' && !isBookkeeping(point));
+export function executionSignatureOf({ replies, points, added, removed }: TrialObservation): string {
+  const own = points.filter((point) => point.phase === 'after' && !touchesOnlyPlatformTables(point));
   const visits = own.filter(({ visit }) => visit <= 2).map(({ label }) => label);
-  return `${replies.map(outcomeOf)} ${visits.sort()} +${Object.keys(added)} -${Object.keys(removed)}`;
+  return `${replies.map(replyOutcomeOf)} ${visits.sort()} +${Object.keys(added)} -${Object.keys(removed)}`;
 }
 
-export function candidateOf(call: Call, alone: Observation): Candidate {
+export function candidateCallOf(call: SimulatedCall, alone: TrialObservation): CandidateCall {
   const startsWork =
-    !call.operation.isTimer && call.operation.method !== 'GET' && alone.points.some(isHandoff);
+    !call.operation.isTimer && call.operation.method !== 'GET' && alone.points.some(isBackgroundWorkCommit);
   const behaviour = `${call.operation.name} ${executionSignatureOf(alone)}`;
-  return { call, alone, behaviour, isWriter: hasEffect(alone) || startsWork, ...circumstancesOf(alone) };
+  return {
+    call,
+    alone,
+    behaviour,
+    isWriter: hasEffect(alone) || startsWork,
+    ...branchingConditionsOf(alone),
+  };
 }
 
-export const movesClock = ({ operation }: Call): boolean => operation.movesClock === true;
+export const movesClock = ({ operation }: SimulatedCall): boolean => operation.movesClock === true;
 
 /** Returns the application's tables and outside hosts that these fault points touch. */
-export const tablesAt = (points: readonly PassedPoint[]): Set<string> =>
+export const tablesAtFaultPoints = (points: readonly VisitedFaultPoint[]): Set<string> =>
   new Set(points.flatMap(({ tables }) => tables.filter((table) => !isPlatformTable(table))));
 
-export const writtenTablesOf = ({ points }: Observation): Set<string> =>
-  tablesAt(points.filter(({ kind }) => kind === 'commit'));
+export const writtenTablesOf = ({ points }: TrialObservation): Set<string> =>
+  tablesAtFaultPoints(points.filter(({ kind }) => kind === 'commit'));
 
-export const writesAny = ({ alone }: Candidate, tables: ReadonlySet<string>): boolean =>
+export const writesAnyTable = ({ alone }: CandidateCall, tables: ReadonlySet<string>): boolean =>
   alone.points.some((point) => point.kind !== 'read' && point.tables.some((table) => tables.has(table)));
 
 /** Describes what two calls share: the fields with equal values, and whether one user makes both. */
-export function overlapOf(one: Call, other: Call): string {
-  const values = new Set(leavesOf([other.input, other.headers]).map(({ value }) => value));
-  const shared = leavesOf([one.input, one.headers]).filter(({ value }) => values.has(value));
-  const fields = new Set(shared.map((leaf) => fieldsOf(leaf).join('.') || 'input'));
+export function describeCallOverlap(one: SimulatedCall, other: SimulatedCall): string {
+  const values = new Set(jsonLeavesOf([other.input, other.headers]).map(({ value }) => value));
+  const shared = jsonLeavesOf([one.input, one.headers]).filter(({ value }) => values.has(value));
+  const fields = new Set(shared.map((leaf) => fieldNamesInPath(leaf).join('.') || 'input'));
   return `${[...fields]}${one.caller && one.caller.name === other.caller?.name ? ' caller' : ''}`;
 }
 
 /** Returns the fault points between two actions of a call, where a concurrent call can interleave. */
-export function interleavingPointsOf({ points }: Observation): PassedPoint[] {
-  const lastAction = points.findLastIndex((point) => point.phase === 'after' && !isBookkeeping(point));
+export function interleavingPointsOf({ points }: TrialObservation): VisitedFaultPoint[] {
+  const lastAction = points.findLastIndex(
+    (point) => point.phase === 'after' && !touchesOnlyPlatformTables(point),
+  );
   const gaps = points
     .slice(0, Math.max(0, lastAction))
     .filter(({ phase, isExclusive }) => phase === 'after' && !isExclusive);
@@ -63,8 +71,8 @@ export function interleavingPointsOf({ points }: Observation): PassedPoint[] {
  * the first has written by then, or has read what the second writes. Interleaving at any other point is
  * equivalent to running the second call first.
  */
-export function isExposed({ alone }: Candidate, second: Candidate): boolean {
-  const written = tablesAt(second.alone.points.filter(({ kind }) => kind !== 'read'));
+export function canBeDisturbedBy({ alone }: CandidateCall, second: CandidateCall): boolean {
+  const written = tablesAtFaultPoints(second.alone.points.filter(({ kind }) => kind !== 'read'));
   const changed = Object.keys({ ...second.alone.added, ...second.alone.removed });
 
   return interleavingPointsOf(alone).some(
@@ -78,7 +86,7 @@ export function isExposed({ alone }: Candidate, second: Candidate): boolean {
  * Returns the fault points at which consumers start: those just before each service's first write after the
  * call has published an event.
  */
-export function consumerStartsOf({ points }: Observation): PassedPoint[] {
+export function consumerStartPointsOf({ points }: TrialObservation): VisitedFaultPoint[] {
   const publishing = points.findIndex(
     ({ phase, tables }) => phase === 'after' && tables.includes('holdfast_events'),
   );
@@ -86,7 +94,7 @@ export function consumerStartsOf({ points }: Observation): PassedPoint[] {
 
   const writes = points
     .slice(publishing)
-    .filter((point) => point.phase === 'before' && !isBookkeeping(point));
+    .filter((point) => point.phase === 'before' && !touchesOnlyPlatformTables(point));
   return [...Map.groupBy(writes, ({ service }) => service).values()].flatMap((own) => own.slice(0, 1));
 }
 
@@ -96,7 +104,11 @@ const exchangesToken = /\/(token|access_token|refresh)(\?|$)/i;
  * Whether a fault point lies between a provider's issuing of a new token and the commit that stores it. The
  * provider has revoked the old token by then, so no application could recover from a fault there.
  */
-function losesToken({ outside }: Observation, points: readonly PassedPoint[], index: number): boolean {
+function losesToken(
+  { outside }: TrialObservation,
+  points: readonly VisitedFaultPoint[],
+  index: number,
+): boolean {
   const last = points.slice(0, index + 1).findLast(({ phase }) => phase === 'after');
   return (
     last?.kind === 'request' &&
@@ -108,14 +120,14 @@ function losesToken({ outside }: Observation, points: readonly PassedPoint[], in
  * Returns the faults to inject into a call. Reads get none, because a crash after a read leaves the same
  * state as a crash before the next commit.
  */
-export function interruptionsOf({ call, alone }: Candidate): Interruption[] {
+export function faultsToInjectInto({ call, alone }: CandidateCall): Interruption[] {
   const { service } = call.operation;
   const writes = alone.points.filter(({ kind }) => kind !== 'read').slice(0, limits.pointsPerCallMax);
   const points = writes.filter((_, index) => !losesToken(alone, writes, index));
 
   return points.flatMap((point) => {
     const isAfter = point.phase === 'after';
-    const isOwn = !isBookkeeping(point);
+    const isOwn = !touchesOnlyPlatformTables(point);
     const faults: Interruption['fault'][] = isAfter || (isOwn && point.kind === 'commit') ? ['crash'] : [];
     if (isAfter && isOwn && service !== '' && point.service !== service) faults.push('caller');
     if (point.kind === 'request') faults.push(isAfter ? 'lost' : '500');

@@ -1,10 +1,10 @@
 import { virtualEpochMs } from '../../virtual-node/index.ts';
-import { type Call, isSuccess, outcomeOf, type Reply } from '../calls/call.ts';
-import { fieldsOf, jsonOf, type Leaf, leavesOf } from '../calls/values.ts';
-import type { Tables } from '../tables/store.ts';
-import { type Observation, oldValueKey, subtract } from './observation.ts';
+import { type CallReply, isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
+import { fieldNamesInPath, type JsonLeaf, jsonLeavesOf, stringifyLeniently } from '../calls/values.ts';
+import type { RowsByTable } from '../tables/store.ts';
+import { multisetDifference, oldValueKey, type TrialObservation } from './observation.ts';
 
-export interface Leniency {
+export interface ComparisonLeniency {
   /** Ignores attempt counters and version columns, which an interrupted or refused attempt may increment. */
   readonly ignoresCounters?: boolean | undefined;
 }
@@ -13,24 +13,25 @@ export interface Leniency {
  * A row that was added (`+`) or removed (`-`), or an outside request (`>`), without the values that vary
  * between runs.
  */
-export interface Change {
+export interface ObservedChange {
   readonly sign: '+' | '-' | '>';
   readonly table: string;
   readonly cells: readonly string[];
 }
 
-export const lineOf = ({ sign, table, cells }: Change): string => `${sign} ${table}  ${cells.join(' ')}`;
+export const formatChangeLine = ({ sign, table, cells }: ObservedChange): string =>
+  `${sign} ${table}  ${cells.join(' ')}`;
 
 const hourMs = 3_600_000;
 const counter = /attempt|tries|retry|version|revision|fenc|epoch|generation|deliveries|error/i;
 const attemptsTable = /attempts$|rate_?limit|throttl/i;
-export const anyValue = '*';
+export const wildcardValue = '*';
 
 /**
  * Compares the results of trials. It ignores values that differ even without faults: ids, times and random
  * values.
  */
-export class Comparison {
+export class TrialComparator {
   /**
    * The columns whose new values are generated, and so not compared. Values from before the trial still
    * identify rows.
@@ -51,8 +52,8 @@ export class Comparison {
     this.#ignored.push(...known.ignored);
   }
 
-  rows(observation: Observation, leniency: Leniency = {}): Change[] {
-    const changes = (sign: Change['sign'], tables: Tables): Change[] =>
+  rows(observation: TrialObservation, leniency: ComparisonLeniency = {}): ObservedChange[] {
+    const changes = (sign: ObservedChange['sign'], tables: RowsByTable): ObservedChange[] =>
       Object.entries(tables)
         .filter(([table]) => !this.#isIgnored(table, table.replace(/^[^.]*\./, '')))
         .filter(([table]) => !(leniency.ignoresCounters && attemptsTable.test(table)))
@@ -62,11 +63,11 @@ export class Comparison {
     const added = changes('+', observation.added);
     const removed = changes('-', observation.removed);
 
-    const keyOf = ({ table, cells }: Change): string => `${table} ${cells}`;
-    return [...subtract(removed, added, keyOf), ...subtract(added, removed, keyOf)];
+    const keyOf = ({ table, cells }: ObservedChange): string => `${table} ${cells}`;
+    return [...multisetDifference(removed, added, keyOf), ...multisetDifference(added, removed, keyOf)];
   }
 
-  requests(observation: Observation): Change[] {
+  requests(observation: TrialObservation): ObservedChange[] {
     return observation.outside
       .filter(({ host }) => !this.#isIgnored(host, `https://${host}`, `http://${host}`))
       .map(({ host, request, body }) => ({
@@ -76,19 +77,19 @@ export class Comparison {
       }));
   }
 
-  changes(observation: Observation, leniency?: Leniency): Change[] {
+  changes(observation: TrialObservation, leniency?: ComparisonLeniency): ObservedChange[] {
     return [...this.rows(observation, leniency), ...this.requests(observation)];
   }
 
-  isSame(one: Observation, other: Observation, leniency?: Leniency): boolean {
-    return differenceOf(this.changes(one, leniency), this.changes(other, leniency)).length === 0;
+  isSame(one: TrialObservation, other: TrialObservation, leniency?: ComparisonLeniency): boolean {
+    return symmetricDifferenceOf(this.changes(one, leniency), this.changes(other, leniency)).length === 0;
   }
 
   /** Formats the response with this index for comparison. The order of lists is ignored. */
-  response({ operation }: Call, observation: Observation, index = 0): string {
+  response({ operation }: SimulatedCall, observation: TrialObservation, index = 0): string {
     const reply = observation.replies.at(index) ?? { status: 0 };
-    const cells = isSuccess(reply) ? this.#cells(operation.name, reply.body, observation, {}) : [];
-    return [outcomeOf(reply), ...cells.sort()].join(' ');
+    const cells = isSuccessReply(reply) ? this.#cells(operation.name, reply.body, observation, {}) : [];
+    return [replyOutcomeOf(reply), ...cells.sort()].join(' ');
   }
 
   /**
@@ -96,62 +97,69 @@ export class Comparison {
    * some values. Returns false if the runs differ in more than their values.
    */
   learn(
-    calls: readonly Call[],
-    one: Observation,
-    other: Observation,
+    calls: readonly SimulatedCall[],
+    one: TrialObservation,
+    other: TrialObservation,
     isEligible = (_: string) => true,
   ): boolean {
-    if (shapeOf(one) !== shapeOf(other)) return false;
+    if (observationSummaryOf(one) !== observationSummaryOf(other)) return false;
 
     for (const arbitrary of [this.#generated, this.#random]) {
       const others = this.#columns(calls, other);
       for (const [column, values] of this.#columns(calls, one)) {
-        const differing = subtract(values, others.get(column) ?? []);
+        const differing = multisetDifference(values, others.get(column) ?? []);
         if (differing.some(isEligible)) arbitrary.add(column);
       }
     }
     return true;
   }
 
-  #columns(calls: readonly Call[], observation: Observation): Map<string, string[]> {
-    const bodyOf = (reply?: Reply): unknown => (reply && isSuccess(reply) ? reply.body : undefined);
+  #columns(calls: readonly SimulatedCall[], observation: TrialObservation): Map<string, string[]> {
+    const bodyOf = (reply?: CallReply): unknown =>
+      reply && isSuccessReply(reply) ? reply.body : undefined;
     const leaves = [
-      ...leavesOf(observation.added),
-      ...observation.outside.flatMap(({ host, request, body }) => leavesOf({ request, body }, [host])),
+      ...jsonLeavesOf(observation.added),
+      ...observation.outside.flatMap(({ host, request, body }) => jsonLeavesOf({ request, body }, [host])),
       ...calls.flatMap(({ operation }, index) =>
-        leavesOf(bodyOf(observation.replies[index]), [operation.name]),
+        jsonLeavesOf(bodyOf(observation.replies[index]), [operation.name]),
       ),
     ];
-    const columns = Map.groupBy(leaves, (leaf) => fieldsOf(leaf).join('.'));
+    const columns = Map.groupBy(leaves, (leaf) => fieldNamesInPath(leaf).join('.'));
     return new Map(
       [...columns].map(([column, all]) => [column, all.map((leaf) => this.#mask(leaf, observation))]),
     );
   }
 
-  #cells(table: string, row: unknown, observation: Observation, { ignoresCounters }: Leniency): string[] {
-    return leavesOf(row, [table]).flatMap((leaf) => {
-      const [, ...fields] = fieldsOf(leaf);
+  #cells(
+    table: string,
+    row: unknown,
+    observation: TrialObservation,
+    { ignoresCounters }: ComparisonLeniency,
+  ): string[] {
+    return jsonLeavesOf(row, [table]).flatMap((leaf) => {
+      const [, ...fields] = fieldNamesInPath(leaf);
       const column = `${table}.${fields[0]}`;
       if (this.#isIgnored(column, column.replace(/^[^.]*\./, ''))) return [];
       const isMasked = ignoresCounters && counter.test(fields.at(-1) ?? '');
-      const value = isMasked ? anyValue : this.#mask(leaf, observation);
+      const value = isMasked ? wildcardValue : this.#mask(leaf, observation);
       return fields.length === 0 ? value : `${fields.join('.')}=${value}`;
     });
   }
 
-  #mask(leaf: Leaf, { oldValues, epochMs, hasSkippedTime }: Observation): string {
+  #mask(leaf: JsonLeaf, { oldValues, epochMs, hasSkippedTime }: TrialObservation): string {
     const { value } = leaf;
-    const column = fieldsOf(leaf).join('.');
-    if (this.#random.has(column)) return anyValue;
+    const column = fieldNamesInPath(leaf).join('.');
+    if (this.#random.has(column)) return wildcardValue;
 
     const isNew = value !== null && !oldValues.has(oldValueKey(column, value));
-    if (isNew && this.#generated.has(column)) return anyValue;
-    const timeMs = timeOf(value);
+    if (isNew && this.#generated.has(column)) return wildcardValue;
+    const timeMs = parseTimestamp(value);
     if (timeMs !== undefined) return hasSkippedTime ? '<now>' : describeTime(timeMs - epochMs);
-    if (typeof value === 'string' && this.#instances.some((name) => value.includes(name))) return anyValue;
+    if (typeof value === 'string' && this.#instances.some((name) => value.includes(name)))
+      return wildcardValue;
     // A floating-point sum can vary with the order of its terms.
     const isFraction = typeof value === 'number' && !Number.isInteger(value);
-    return jsonOf(isFraction ? Number(value.toPrecision(12)) : value);
+    return stringifyLeniently(isFraction ? Number(value.toPrecision(12)) : value);
   }
 
   #isIgnored(...names: string[]): boolean {
@@ -160,21 +168,24 @@ export class Comparison {
 }
 
 /** The changes that only one of the two lists has. */
-export const differenceOf = (one: readonly Change[], other: readonly Change[]): Change[] => [
-  ...subtract(one, other, lineOf),
-  ...subtract(other, one, lineOf),
+export const symmetricDifferenceOf = (
+  one: readonly ObservedChange[],
+  other: readonly ObservedChange[],
+): ObservedChange[] => [
+  ...multisetDifference(one, other, formatChangeLine),
+  ...multisetDifference(other, one, formatChangeLine),
 ];
 
 /** Summarizes a trial as the outcomes of its calls and the number of rows by which each table grew. */
-export function shapeOf({ replies, added, removed, outside }: Observation): string {
+export function observationSummaryOf({ replies, added, removed, outside }: TrialObservation): string {
   const growth = Object.keys({ ...added, ...removed })
     .map((table) => [table, (added[table]?.length ?? 0) - (removed[table]?.length ?? 0)])
     .filter(([, count]) => count !== 0);
-  return `${replies.map(outcomeOf)} ${growth.sort()} ${outside.length}`;
+  return `${replies.map(replyOutcomeOf)} ${growth.sort()} ${outside.length}`;
 }
 
 /** Reads a timestamp, or seconds or milliseconds since 1970 that are within years of the run. */
-export function timeOf(value: unknown): number | undefined {
+export function parseTimestamp(value: unknown): number | undefined {
   if (typeof value === 'string') {
     const [, day, time] =
       /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d+)?)(?:Z|[+-][\d:]+)?$/.exec(value) ?? [];

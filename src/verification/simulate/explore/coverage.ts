@@ -1,12 +1,12 @@
-import { type Call, type CallableOperation, outcomeOf } from '../calls/call.ts';
-import { addCounts, type OutcomeCounts } from '../outcomes.ts';
+import { type CallableOperation, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
+import { addOutcomeCounts, type OutcomeCounts } from '../outcomes.ts';
 import type { UnreachedOperation } from '../report/finding.ts';
-import { type Candidate, tablesAt } from './candidate.ts';
+import { type CandidateCall, tablesAtFaultPoints } from './candidate.ts';
 import { limits } from './limits.ts';
-import type { PassedPoint } from './observation.ts';
+import type { VisitedFaultPoint } from './observation.ts';
 
 /** What an exploration has tried, and what it has learned about the operations. */
-export class Coverage {
+export class ExplorationCoverage {
   readonly outcomes: OutcomeCounts = {};
   readonly pairs = new Set<string>();
   readonly points = new Set<string>();
@@ -55,23 +55,23 @@ export class Coverage {
     return this.#tables.get(operation) ?? new Set();
   }
 
-  noteCall({ call, alone }: Candidate): void {
+  noteCall({ call, alone }: CandidateCall): void {
     const { name, isTimer } = call.operation;
-    this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAt(alone.points)]));
+    this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAtFaultPoints(alone.points)]));
     const onlyWaited = !isTimer && alone.points.length === 0 && alone.durationMs > limits.slowCallMs;
     if (alone.unfinished.length > 0 || onlyWaited)
       this.slowCounts.set(name, (this.slowCounts.get(name) ?? 0) + 1);
     for (const reply of isTimer ? [] : alone.replies) {
-      addCounts(this.outcomes, { [name]: { [outcomeOf(reply)]: 1 } });
-      this.#statuses.set(`${name} ${outcomeOf(reply)}`, reply.status);
+      addOutcomeCounts(this.outcomes, { [name]: { [replyOutcomeOf(reply)]: 1 } });
+      this.#statuses.set(`${name} ${replyOutcomeOf(reply)}`, reply.status);
     }
   }
 
-  notePair(held: Call, other: Call): void {
+  notePair(held: SimulatedCall, other: SimulatedCall): void {
     this.pairs.add(`${held.operation.name} ${other.operation.name}`);
   }
 
-  notePoint({ operation }: Call, { service, label, visit }: PassedPoint): void {
+  notePoint({ operation }: SimulatedCall, { service, label, visit }: VisitedFaultPoint): void {
     this.points.add(`${operation.name} ${service} ${label} ${visit}`);
   }
 

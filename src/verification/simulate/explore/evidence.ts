@@ -1,8 +1,8 @@
 import { describeCall, describeReply, shortenIds } from '../report/describe.ts';
-import { type Evidence, findingId, type ResultLine } from '../report/finding.ts';
-import type { Violation } from './checks/check.ts';
-import { lineOf } from './comparison.ts';
-import { type Observation, subtract } from './observation.ts';
+import { type FindingEvidence, findingId, type ResultLine } from '../report/finding.ts';
+import type { CheckViolation } from './checks/check.ts';
+import { formatChangeLine } from './comparison.ts';
+import { multisetDifference, type TrialObservation } from './observation.ts';
 import type { State } from './state.ts';
 
 const linesMax = 30;
@@ -11,18 +11,21 @@ const lineLengthMax = 400;
 /**
  * Describes a violation for the report. It uses the ids of the failing run, so that they match its event log.
  */
-export function evidenceOf(violation: Violation, { comparison, history }: State): Evidence {
+export function violationEvidenceOf(
+  violation: CheckViolation,
+  { comparison, history }: State,
+): FindingEvidence {
   const { check, subject, title, calls, found, allowed } = violation;
   const { aliases } = found;
-  const changesOf = (observation: Observation): string[] => [
-    ...comparison.changes(observation).map(lineOf),
+  const changesOf = (observation: TrialObservation): string[] => [
+    ...comparison.changes(observation).map(formatChangeLine),
     ...(check === 'crash' ? observation.timers.map((timer) => `due later: ${timer}`) : []),
   ];
 
-  const linesOf = (observation: Observation, other: Observation): ResultLine[] => {
+  const linesOf = (observation: TrialObservation, other: TrialObservation): ResultLine[] => {
     const changes = changesOf(observation);
-    const differing = subtract(changes, changesOf(other));
-    const common = subtract(changes, differing);
+    const differing = multisetDifference(changes, changesOf(other));
+    const common = multisetDifference(changes, differing);
     const responses = aliases.toActual(observation.replies).map(describeReply);
     const lines = [
       {

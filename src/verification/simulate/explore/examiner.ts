@@ -1,36 +1,41 @@
-import { type Call, isSuccess, isUnknown } from '../calls/call.ts';
+import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import type { FaultKind } from '../world.ts';
-import type { Budget } from './budget.ts';
+import type { ExplorationBudget } from './budget.ts';
 import {
-  type Candidate,
-  candidateOf,
-  consumerStartsOf,
+  type CandidateCall,
+  canBeDisturbedBy,
+  candidateCallOf,
+  consumerStartPointsOf,
+  describeCallOverlap,
   executionSignatureOf,
+  faultsToInjectInto,
   interleavingPointsOf,
-  interruptionsOf,
-  isExposed,
   movesClock,
-  overlapOf,
-  tablesAt,
-  writesAny,
+  tablesAtFaultPoints,
+  writesAnyTable,
 } from './candidate.ts';
-import { overlapsBatch } from './checks/batches.ts';
-import type { Check } from './checks/check.ts';
-import { recovers, survivesStall } from './checks/faults.ts';
-import { cacheFollows, cacheIsInvalidated, cacheSeparates, instancesAgree } from './checks/instances.ts';
-import { isSerializable, refusesSecondWith500 } from './checks/race.ts';
+import { batchOverlapChecks } from './checks/batches.ts';
+import type { ExplorationCheck } from './checks/check.ts';
+import { faultRecoveryCheck, stallCheck } from './checks/faults.ts';
 import {
-  ignoresLateDuplicate,
-  repeatsSafely,
-  respectsOwner,
-  succeeds,
-  survivesClockError,
+  cacheInvalidationCheck,
+  cacheIsolationCheck,
+  cacheRaceCheck,
+  instanceAgreementCheck,
+} from './checks/instances.ts';
+import { refusesSecondWith500, serializabilityCheck } from './checks/race.ts';
+import {
+  clockErrorCheck,
+  idempotencyCheck,
+  lateDuplicateCheck,
+  noServerErrorCheck,
+  rowOwnershipCheck,
 } from './checks/undisturbed.ts';
-import { deliversEvent, takesEventOnce, takesEventsInOrder } from './checks/webhooks.ts';
-import type { Coverage } from './coverage.ts';
-import type { Findings } from './findings.ts';
+import { deliversWebhookEvent, webhookDuplicateCheck, webhookOrderCheck } from './checks/webhooks.ts';
+import type { ExplorationCoverage } from './coverage.ts';
+import type { FindingCollector } from './findings.ts';
 import { limits } from './limits.ts';
-import type { PassedPoint } from './observation.ts';
+import type { VisitedFaultPoint } from './observation.ts';
 import type { State } from './state.ts';
 import { passesDeadline } from './timers.ts';
 
@@ -55,23 +60,23 @@ interface Interaction {
   readonly commutes: boolean;
 }
 
-export interface ExaminerDependencies {
-  readonly coverage: Coverage;
-  readonly findings: Findings;
-  readonly budget: Budget;
+export interface CheckSelectorDependencies {
+  readonly coverage: ExplorationCoverage;
+  readonly findings: FindingCollector;
+  readonly budget: ExplorationBudget;
   readonly faults: readonly FaultKind[];
   readonly toleratesServerErrors: boolean;
   isOver(): boolean;
 }
 
 /** Chooses the checks for the calls of one state. It skips behaviour that has been checked before. */
-export class Examiner {
-  readonly #parts: ExaminerDependencies;
-  readonly #coverage: Coverage;
+export class CheckSelector {
+  readonly #parts: CheckSelectorDependencies;
+  readonly #coverage: ExplorationCoverage;
   readonly #restored: State;
   readonly #fresh: State;
 
-  constructor(state: State, parts: ExaminerDependencies) {
+  constructor(state: State, parts: CheckSelectorDependencies) {
     this.#parts = parts;
     this.#coverage = parts.coverage;
     this.#restored = state;
@@ -79,31 +84,31 @@ export class Examiner {
   }
 
   /** Runs a call alone. Resolves to undefined if it ends in a server error or leaves work unfinished. */
-  async tryAlone(call: Call): Promise<Candidate | undefined> {
+  async tryAlone(call: SimulatedCall): Promise<CandidateCall | undefined> {
     const coverage = this.#coverage;
-    const first = candidateOf(call, await this.#stateFor(call).serial(call));
+    const first = candidateCallOf(call, await this.#stateFor(call).serial(call));
     coverage.noteCall(first);
-    if (first.alone.replies.some(isUnknown) || first.alone.unfinished.length > 0) {
+    if (first.alone.replies.some(isReplyOutcomeUnknown) || first.alone.unfinished.length > 0) {
       // Skip the check for a call that passes a deadline, because a schedule may need longer than a trial to
       // catch up with the skipped days.
-      if (!passesDeadline(call)) await this.#run(succeeds(call), call);
+      if (!passesDeadline(call)) await this.#run(noServerErrorCheck(call), call);
       return undefined;
     }
 
-    const isPlainRefusal = !first.isWriter && !first.alone.replies.every(isSuccess);
+    const isPlainRefusal = !first.isWriter && !first.alone.replies.every(isSuccessReply);
     if (coverage.isNew(`alone ${first.behaviour}`) && !isPlainRefusal) await this.#study(first);
-    await this.#run(respectsOwner(call), call);
-    return candidateOf(call, await this.#stateFor(call).serial(call));
+    await this.#run(rowOwnershipCheck(call), call);
+    return candidateCallOf(call, await this.#stateFor(call).serial(call));
   }
 
   /** Tests each call that writes: with injected faults, and in a race with each of the other calls. */
-  async examine(candidates: readonly Candidate[], scheduleCount: number): Promise<void> {
+  async examine(candidates: readonly CandidateCall[], scheduleCount: number): Promise<void> {
     const coverage = this.#coverage;
-    const isUsable = ({ behaviour }: Candidate): boolean => !coverage.unrepeatable.has(behaviour);
+    const isUsable = ({ behaviour }: CandidateCall): boolean => !coverage.unrepeatable.has(behaviour);
     const writers = candidates.filter((each) => each.isWriter && isUsable(each));
     const unseen = writers.filter(({ behaviour }) => coverage.isNew(`faults ${behaviour}`));
 
-    const spendOn = ({ call }: Candidate, checks: () => Promise<void>): Promise<void> =>
+    const spendOn = ({ call }: CandidateCall, checks: () => Promise<void>): Promise<void> =>
       this.#parts.budget.spendOn(call.operation.name, checks);
 
     for (const candidate of unseen) await spendOn(candidate, () => this.#stall(candidate));
@@ -122,12 +127,12 @@ export class Examiner {
     for (const candidate of unseen) await this.#interrupt(candidate);
   }
 
-  #stateFor(...calls: Call[]): State {
+  #stateFor(...calls: SimulatedCall[]): State {
     const needsFresh = calls.some(({ operation }) => this.#coverage.usesMemory.has(operation.name));
     return needsFresh ? this.#fresh : this.#restored;
   }
 
-  async #run(check: Check, ...calls: Call[]): Promise<boolean> {
+  async #run(check: ExplorationCheck, ...calls: SimulatedCall[]): Promise<boolean> {
     return !this.#parts.isOver() && this.#parts.findings.run(check, this.#stateFor(...calls));
   }
 
@@ -139,16 +144,17 @@ export class Examiner {
    * Learns which of a call's values vary between runs, and whether the call depends on an instance's
    * in-memory state.
    */
-  async #study({ call, alone, behaviour }: Candidate): Promise<void> {
+  async #study({ call, alone, behaviour }: CandidateCall): Promise<void> {
     const coverage = this.#coverage;
     const { name, method, isTimer } = call.operation;
     const state = this.#stateFor(call);
 
     const again = await state
-      .with({ ...state.mode, isCareful: method !== 'GET' && alone.replies.every(isSuccess) })
+      .with({ ...state.mode, isCareful: method !== 'GET' && alone.replies.every(isSuccessReply) })
       .serial(call);
     if (again.points.length < alone.points.length && method === 'GET') coverage.cachedReads.add(name);
-    const hasDeferredWrites = tablesAt(again.points).size > tablesAt(alone.points).size;
+    const hasDeferredWrites =
+      tablesAtFaultPoints(again.points).size > tablesAtFaultPoints(alone.points).size;
     if (hasDeferredWrites) state.forget();
 
     if (!(await state.repeat([call]))) {
@@ -159,49 +165,51 @@ export class Examiner {
     // not a bug.
     const isAboutInstance =
       alone.points.length === 0 && (state.history.length === 0 || selfReport.test(name));
-    if (!isTimer && !isAboutInstance) await this.#run(instancesAgree(call), call);
+    if (!isTimer && !isAboutInstance) await this.#run(instanceAgreementCheck(call), call);
   }
 
-  async #stall({ call, alone }: Candidate): Promise<void> {
+  async #stall({ call, alone }: CandidateCall): Promise<void> {
     const gaps = this.#allows('pause') ? interleavingPointsOf(alone) : [];
     // Outside requests are not stalled, because a slow outside API may legitimately trigger the application's
     // own timeout.
     for (const point of gaps.filter(({ kind }) => kind !== 'request')) {
       this.#coverage.notePoint(call, point);
-      if (await this.#run(survivesStall(call, point), call)) return;
+      if (await this.#run(stallCheck(call, point), call)) return;
     }
   }
 
-  async #interrupt(candidate: Candidate): Promise<void> {
+  async #interrupt(candidate: CandidateCall): Promise<void> {
     const { call, alone } = candidate;
     const { name, isIdempotent, method } = call.operation;
-    const isAcceptedWrite = method !== 'GET' && alone.replies.every(isSuccess);
-    if (isAcceptedWrite && isIdempotent) await this.#run(repeatsSafely(call), call);
-    else if (isAcceptedWrite && deliversEvent(call)) await this.#run(takesEventOnce(call), call);
+    const isAcceptedWrite = method !== 'GET' && alone.replies.every(isSuccessReply);
+    if (isAcceptedWrite && isIdempotent) await this.#run(idempotencyCheck(call), call);
+    else if (isAcceptedWrite && deliversWebhookEvent(call))
+      await this.#run(webhookDuplicateCheck(call), call);
 
-    for (const interruption of interruptionsOf(candidate)) {
+    for (const interruption of faultsToInjectInto(candidate)) {
       const kind = kindOf[interruption.fault];
       const isKnown = kind !== 'external' && this.#parts.findings.has('crash', name);
       if (isKnown || !this.#allows(kind) || this.#parts.isOver()) continue;
       this.#coverage.notePoint(call, interruption.point);
-      await this.#run(recovers(interruption), call);
+      await this.#run(faultRecoveryCheck(interruption), call);
     }
   }
 
-  async #compareInstances(writer: Candidate, { call, alone, behaviour }: Candidate): Promise<void> {
+  async #compareInstances(writer: CandidateCall, { call, alone, behaviour }: CandidateCall): Promise<void> {
     const coverage = this.#coverage;
     const { name, isTimer } = call.operation;
-    const isAffected = writesAny(writer, coverage.tablesOf(name));
-    if (isTimer || writer.call.operation.isTimer || !isAffected || !alone.replies.every(isSuccess)) return;
+    const isAffected = writesAnyTable(writer, coverage.tablesOf(name));
+    if (isTimer || writer.call.operation.isTimer || !isAffected || !alone.replies.every(isSuccessReply))
+      return;
     if (this.#parts.findings.has('instances', name) || coverage.expiringReads.has(name)) return;
 
-    const shared = keyFieldsOf(overlapOf(call, writer.call));
+    const shared = keyFieldsOf(describeCallOverlap(call, writer.call));
     if (!coverage.isDue(`instances ${writer.behaviour} ${behaviour} ${shared} ${call === writer.call}`, 2))
       return;
 
     // Restoring tables does not reset caches, so waiting for an expiry is useful only after a fresh start.
     const { longTrials } = this.#restored;
-    const agree = instancesAgree(call, writer.call);
+    const agree = instanceAgreementCheck(call, writer.call);
     const state = this.#stateFor(call, writer.call);
     const isSuspected = state.mode.isFresh || (await agree(state.with({ isHasty: true }))) !== undefined;
     if (isSuspected && (await this.#parts.findings.run(agree, this.#fresh))) return;
@@ -213,7 +221,7 @@ export class Examiner {
     if (hasWaited() && !this.#parts.findings.has('lagging', name)) coverage.expiringReads.add(name);
   }
 
-  async #checkInvalidation(read: Call, change: Call): Promise<void> {
+  async #checkInvalidation(read: SimulatedCall, change: SimulatedCall): Promise<void> {
     const { invalidatedReads } = this.#coverage;
     const { findings } = this.#parts;
     const { name } = read.operation;
@@ -223,55 +231,60 @@ export class Examiner {
     const around = await fresh.serial(read, read, change, read);
     const responseAt = (index: number): string => fresh.comparison.response(read, around, index);
     if (responseAt(1) === responseAt(-1)) {
-      await findings.run(cacheIsInvalidated(read, change, invalidatedReads.has(name)), fresh);
+      await findings.run(cacheInvalidationCheck(read, change, invalidatedReads.has(name)), fresh);
       return;
     }
 
     // Count this as an invalidation only if the earlier reads succeeded. An error response was never cached,
     // so it needed none.
-    if (around.replies.slice(0, 2).every(isSuccess)) invalidatedReads.add(name);
+    if (around.replies.slice(0, 2).every(isSuccessReply)) invalidatedReads.add(name);
     const point = (await fresh.serial(read)).points.findLast(({ kind }) => kind === 'read');
-    if (point) await findings.run(cacheFollows(read, change, point), fresh);
+    if (point) await findings.run(cacheRaceCheck(read, change, point), fresh);
   }
 
-  async #compareCachedReads(candidates: readonly Candidate[]): Promise<void> {
+  async #compareCachedReads(candidates: readonly CandidateCall[]): Promise<void> {
     const coverage = this.#coverage;
     const { findings } = this.#parts;
     const reads = candidates.filter(({ call }) => coverage.cachedReads.has(call.operation.name));
 
-    for (const { call: earlier } of reads.filter(({ alone }) => alone.replies.every(isSuccess))) {
+    for (const { call: earlier } of reads.filter(({ alone }) => alone.replies.every(isSuccessReply))) {
       const { name } = earlier.operation;
       const others = reads.filter(({ call }) => call !== earlier && call.operation.name === name);
 
       for (const { call } of others) {
         if (this.#parts.isOver() || findings.has('cache-key', name)) break;
-        if (coverage.isDue(`cache-key ${name} ${overlapOf(earlier, call)}`, limits.cacheKeySamples))
-          await findings.run(cacheSeparates(earlier, call), this.#fresh);
+        if (
+          coverage.isDue(`cache-key ${name} ${describeCallOverlap(earlier, call)}`, limits.cacheKeySamples)
+        )
+          await findings.run(cacheIsolationCheck(earlier, call), this.#fresh);
       }
     }
   }
 
-  async #pair(first: Candidate, second: Candidate): Promise<void> {
+  async #pair(first: CandidateCall, second: CandidateCall): Promise<void> {
     const coverage = this.#coverage;
     const held = first.call;
     const other = second.call;
     if (!mayConflict(first, second) || this.#parts.findings.has('stall', held.operation.name)) return;
 
-    const overlap = overlapOf(held, other);
+    const overlap = describeCallOverlap(held, other);
     const isMirrored = held.operation === other.operation && held.isMirror !== other.isMirror;
     const kind = `${first.behaviour} | ${second.behaviour} | ${overlap} ${isMirrored}`;
     if (second.isWriter && first !== second && coverage.isAnyDue(`order ${kind}`, ['', ...second.labels]))
       await this.#reorder(held, other, overlap);
 
-    const points = [...interleavingPointsOf(first.alone).toReversed(), ...consumerStartsOf(first.alone)];
+    const points = [
+      ...interleavingPointsOf(first.alone).toReversed(),
+      ...consumerStartPointsOf(first.alone),
+    ];
     const interaction = points.length > 0 ? await this.#newInteraction(first, second, kind) : undefined;
     if (interaction !== undefined) await this.#race(first, second, points, interaction);
   }
 
   /** Runs two calls in both orders. Resolves to undefined if enough pairs that behave alike have raced. */
   async #newInteraction(
-    first: Candidate,
-    second: Candidate,
+    first: CandidateCall,
+    second: CandidateCall,
     kind: string,
   ): Promise<Interaction | undefined> {
     const coverage = this.#coverage;
@@ -279,7 +292,7 @@ export class Examiner {
     const other = second.call;
     const state = this.#stateFor(held, other);
     const isCostly = state.mode.isFresh || movesClock(held) || movesClock(other);
-    const isPromising = second.isWriter && isExposed(first, second);
+    const isPromising = second.isWriter && canBeDisturbedBy(first, second);
     const samples = isPromising && !isCostly ? limits.pairSamples : 1;
 
     // Distinguish pairs by their circumstances too, because a race may show only in one state of a row, or
@@ -296,7 +309,7 @@ export class Examiner {
     const outcome = `pair ${kind} ${executionSignatureOf(forward)}`;
     const hasNewLabel = isPromising && coverage.isAnyDue(outcome, labels);
     if (!coverage.isDue(outcome, samples) && !hasNewLabel) return undefined;
-    const hasFailed = await this.#run(succeeds(other, held), held, other);
+    const hasFailed = await this.#run(noServerErrorCheck(other, held), held, other);
     const isRefusal = this.#parts.toleratesServerErrors && refusesSecondWith500(forward);
     if (hasFailed && !isRefusal) return undefined;
     if (!second.isWriter && state.comparison.isSame(forward, first.alone)) return undefined;
@@ -308,7 +321,7 @@ export class Examiner {
     coverage.isNew(`${paths} ${commutes}`);
 
     // If the calls commute, pairs are distinguished only by whether they touch the same row.
-    const overlap = overlapOf(held, other);
+    const overlap = describeCallOverlap(held, other);
     const variant = commutes ? `${first === second} ${keyFieldsOf(overlap)}` : overlap;
     const key = `${paths} ${commutes} ${variant}`;
     const rowCount = Math.min(3, Object.values(forward.removed).flat().length);
@@ -324,8 +337,8 @@ export class Examiner {
   }
 
   /** Races a call with the batch that later processes the rows that such calls write. */
-  async #overlapBatch(writer: Candidate, batch: Candidate, scheduleCount: number): Promise<void> {
-    for (const { key, point, check } of overlapsBatch(writer, batch, scheduleCount)) {
+  async #overlapBatch(writer: CandidateCall, batch: CandidateCall, scheduleCount: number): Promise<void> {
+    for (const { key, point, check } of batchOverlapChecks(writer, batch, scheduleCount)) {
       if (!this.#coverage.isDue(`batch ${writer.behaviour} ${key}`, 1)) continue;
       this.#coverage.notePoint(writer.call, point);
       if (await this.#run(check, writer.call, batch.call)) return;
@@ -334,9 +347,9 @@ export class Examiner {
 
   /** Pauses the first call at each fault point in turn and runs the second, until a failure is found. */
   async #race(
-    { call: held }: Candidate,
-    { call: other }: Candidate,
-    points: readonly PassedPoint[],
+    { call: held }: CandidateCall,
+    { call: other }: CandidateCall,
+    points: readonly VisitedFaultPoint[],
     { key, commutes }: Interaction,
   ): Promise<void> {
     const coverage = this.#coverage;
@@ -355,27 +368,31 @@ export class Examiner {
 
       for (const instance of sharesInstance && !isInConsumer ? [1, 0] : [1]) {
         const race = { held, other, point, instance, mayStall, attempts };
-        if (await this.#run(isSerializable(race), held, other)) return;
+        if (await this.#run(serializabilityCheck(race), held, other)) return;
       }
     }
   }
 
-  async #reorder(first: Call, second: Call, overlap: string): Promise<void> {
+  async #reorder(first: SimulatedCall, second: SimulatedCall, overlap: string): Promise<void> {
     const { name, isIdempotent, method } = first.operation;
     const mayArriveLate = isIdempotent && method === 'POST' && overlap !== '' && this.#allows('duplicate');
-    if (mayArriveLate) await this.#run(ignoresLateDuplicate(first, second), first, second);
-    if (name === second.operation.name && deliversEvent(first) && this.#allows('delay'))
-      await this.#run(takesEventsInOrder(first, second), first, second);
+    if (mayArriveLate) await this.#run(lateDuplicateCheck(first, second), first, second);
+    if (name === second.operation.name && deliversWebhookEvent(first) && this.#allows('delay'))
+      await this.#run(webhookOrderCheck(first, second), first, second);
     if (name === second.operation.name && this.#allows('clock'))
-      await this.#run(survivesClockError(first, second), first, second);
+      await this.#run(clockErrorCheck(first, second), first, second);
   }
 }
 
 /** Whether one of the calls writes a table that the other uses. */
-function mayConflict(first: Candidate, second: Candidate): boolean {
+function mayConflict(first: CandidateCall, second: CandidateCall): boolean {
   const { isTimer, method } = second.call.operation;
   if ((first.call.operation.isTimer && isTimer) || passesDeadline(second.call)) return false;
-  if (!second.isWriter && (method === 'GET' || overlapOf(first.call, second.call) === '')) return false;
+  if (!second.isWriter && (method === 'GET' || describeCallOverlap(first.call, second.call) === ''))
+    return false;
 
-  return writesAny(first, tablesAt(second.alone.points)) || writesAny(second, tablesAt(first.alone.points));
+  return (
+    writesAnyTable(first, tablesAtFaultPoints(second.alone.points)) ||
+    writesAnyTable(second, tablesAtFaultPoints(first.alone.points))
+  );
 }

@@ -5,27 +5,33 @@ import { z } from 'zod';
 import { defineApi, implement } from '../../../application/api/index.ts';
 import { simulate } from '../../../operations/scenario/index.ts';
 import {
-  boards,
-  bookings,
-  credits,
-  gifts,
-  greetings,
-  parcels,
-  prices,
-  seats,
-  switches,
-  Tickets,
-  tickets,
+  boardsFixture,
+  bookingsFixture,
+  creditsFixture,
+  giftsFixture,
+  greetingsFixture,
+  parcelsFixture,
+  pricesFixture,
+  seatsFixture,
+  switchesFixture,
+  TicketsApi,
+  ticketsFixture,
 } from '../testing/fixtures/applications.ts';
-import { folders, links, plans, rewards, tokenProvider } from '../testing/fixtures/deep-states.ts';
 import {
-  holds,
-  invitations,
-  meters,
-  notes,
-  payouts,
-  providers,
-  statuses,
+  foldersFixture,
+  linksFixture,
+  plansFixture,
+  rewardsFixture,
+  tokenProvider,
+} from '../testing/fixtures/deep-states.ts';
+import {
+  holdsFixture,
+  invitationsFixture,
+  metersFixture,
+  notesFixture,
+  payoutsFixture,
+  providerStandIns,
+  statusesFixture,
 } from '../testing/fixtures/effects.ts';
 
 vi.setConfig({ testTimeout: 180_000 });
@@ -39,52 +45,61 @@ const explore = (service, options = {}) =>
   );
 const idsOf = ({ exploration }) => exploration.findings.map(({ id }) => id).sort();
 
-const closeOne = async ({ client }) => client(Tickets).close(await client(Tickets).open());
+const closeOne = async ({ client }) => client(TicketsApi).close(await client(TicketsApi).open());
 
 it.each([
-  ['a race for a quota behind a cookie', boards, 'race:boards.create-boards'],
-  ['a delayed job that races with a call', bookings, 'race:the-next-timer-bookings'],
-  ['two winners of one row', seats, 'race:seats.claim-seat'],
-  ['a cache in each instance', prices, 'instances:prices.get'],
-  ['a job that cannot run twice', parcels, 'background:job-pack-of-parcels'],
-  ['events that overtake each other', switches, 'race:switches.turn-replica'],
-  ['a webhook that takes an event twice', credits, 'repeat:credits.paid'],
+  ['a race for a quota behind a cookie', boardsFixture, 'race:boards.create-boards'],
+  ['a delayed job that races with a call', bookingsFixture, 'race:the-next-timer-bookings'],
+  ['two winners of one row', seatsFixture, 'race:seats.claim-seat'],
+  ['a cache in each instance', pricesFixture, 'instances:prices.get'],
+  ['a job that cannot run twice', parcelsFixture, 'background:job-pack-of-parcels'],
+  ['events that overtake each other', switchesFixture, 'race:switches.turn-replica'],
+  ['a webhook that takes an event twice', creditsFixture, 'repeat:credits.paid'],
 ])('finds %s', async (_, application, id) => {
   expect(idsOf(await explore(application(false), { replay: id, faults: ['crash'] }))).toEqual([id]);
 });
 
 it.each([
-  ['a race for the quota of one plan', plans, 'race:plans.addProject-projects', []],
-  ['a race of two calls that mirror each other', folders, 'race:folders.move-folders', []],
-  ['a race behind an id that a provider has issued', rewards, 'race:rewards.webhook-rewards', []],
-  ['a secret that is revealed twice', notes, 'race:notes.reveal-notes', []],
-  ['a cursor that skips a row that commits late', meters, 'batch:meters.record', []],
-  ['a delayed job that a crash loses', holds, 'crash:holds.hold', ['crash']],
-  ['an old event that overwrites a newer one', statuses, 'event-order:statuses.webhook', ['delay']],
-  ['a failed payment that is taken for a success', payouts, 'outside:payouts.request', ['external']],
-  ['a mail that is sent in a transaction', invitations, 'duplicate-effect:invitations.invite', ['commit']],
+  ['a race for the quota of one plan', plansFixture, 'race:plans.addProject-projects', []],
+  ['a race of two calls that mirror each other', foldersFixture, 'race:folders.move-folders', []],
+  ['a race behind an id that a provider has issued', rewardsFixture, 'race:rewards.webhook-rewards', []],
+  ['a secret that is revealed twice', notesFixture, 'race:notes.reveal-notes', []],
+  ['a cursor that skips a row that commits late', metersFixture, 'batch:meters.record', []],
+  ['a delayed job that a crash loses', holdsFixture, 'crash:holds.hold', ['crash']],
+  ['an old event that overwrites a newer one', statusesFixture, 'event-order:statuses.webhook', ['delay']],
+  ['a failed payment that is taken for a success', payoutsFixture, 'outside:payouts.request', ['external']],
+  [
+    'a mail that is sent in a transaction',
+    invitationsFixture,
+    'duplicate-effect:invitations.invite',
+    ['commit'],
+  ],
 ])('finds %s', async (_, application, replay, faults) => {
-  expect(idsOf(await explore(application(false), { externals: providers, replay, faults }))).toEqual([
-    replay,
-  ]);
+  expect(idsOf(await explore(application(false), { externals: providerStandIns, replay, faults }))).toEqual(
+    [replay],
+  );
 });
 
 it('lets a token expire, and finds the race of two refreshes', async () => {
   const replay = 'race:links.use-oauth.example.com';
-  expect(idsOf(await explore(links(false), { ...tokenProvider(), replay, faults: [] }))).toEqual([replay]);
+  expect(idsOf(await explore(linksFixture(false), { ...tokenProvider(), replay, faults: [] }))).toEqual([
+    replay,
+  ]);
 });
 
 it('lets two users race for a token that was sent in a mail', async () => {
   const externals = { 'https://mail.example.com': () => new Response() };
   const replay = 'race:gifts.redeem-gifts';
-  expect(idsOf(await explore(gifts(false), { externals, replay, faults: [] }))).toEqual([replay]);
+  expect(idsOf(await explore(giftsFixture(false), { externals, replay, faults: [] }))).toEqual([replay]);
 });
 
 it.each([
   ['whose key lacks the user', 'key', 'cache-key:greetings.get'],
   ['that one of two writes does not invalidate', 'invalidation', 'stale:greetings.get'],
 ])('finds a cache %s', async (_, bug, replay) => {
-  expect(idsOf(await explore(greetings(bug), { instances: 1, replay, faults: [] }))).toEqual([replay]);
+  expect(idsOf(await explore(greetingsFixture(bug), { instances: 1, replay, faults: [] }))).toEqual([
+    replay,
+  ]);
 });
 
 it('lets two sign-outs with one token both finish', async () => {
@@ -112,11 +127,11 @@ it('lets two sign-outs with one token both finish', async () => {
 });
 
 it('passes a cache that expires', async () => {
-  expect((await explore(prices(true))).exploration).toMatchObject({ findings: [], unreached: [] });
+  expect((await explore(pricesFixture(true))).exploration).toMatchObject({ findings: [], unreached: [] });
 });
 
 it("warns when one user changes another's row", async () => {
-  const service = boards(false);
+  const service = boardsFixture(false);
   const workload = async ({ client }) => {
     const { register, create, rename } = client(service.api);
     await register({ email: 'ada@example.com' });
@@ -128,7 +143,7 @@ it("warns when one user changes another's row", async () => {
 });
 
 it('explains a crash with its line, its rows and the fewest calls, and replays it', async () => {
-  const failure = await explore(tickets(false));
+  const failure = await explore(ticketsFixture(false));
   const [finding] = failure.exploration.findings;
   expect(finding.title).toMatch(
     /^`tickets.close` crashed after a commit to `tickets` \(applications.ts:\d+\)/,
@@ -139,7 +154,7 @@ it('explains a crash with its line, its rows and the fewest calls, and replays i
     /commits to tickets.*during #1 POST \/tickets\/\w{4}…\/close/,
   );
 
-  const replayed = await explore(tickets(false), { replay: finding.id });
+  const replayed = await explore(ticketsFixture(false), { replay: finding.id });
   expect(replayed.exploration.findings).toEqual([finding]);
 });
 
@@ -163,7 +178,7 @@ it.each([
     'crash:POST-tickets/tickets/-/close',
   ],
 ])('breaks a happy path that uses %s', async (_, workload, id) => {
-  expect(idsOf(await explore(tickets(false), { workload }))).toEqual([id]);
+  expect(idsOf(await explore(ticketsFixture(false), { workload }))).toEqual([id]);
 });
 
 it.each([
@@ -171,7 +186,7 @@ it.each([
   [{ faults: ['pause'] }, []],
   [{ accept: { 'crash:tickets.close': 'The audit is best effort.' } }, ['accepted']],
 ])('passes with %j', async (options, severities) => {
-  const { seeds, exploration } = await explore(tickets(false), {
+  const { seeds, exploration } = await explore(ticketsFixture(false), {
     workload: closeOne,
     seeds: 2,
     ...options,
@@ -190,9 +205,9 @@ it('crashes a scenario with an invariant at each point, but only when asked', as
     },
     settleMs: 0,
   };
-  const { message } = await explore(tickets(false), { ...scenario, explore: true });
+  const { message } = await explore(ticketsFixture(false), { ...scenario, explore: true });
   expect(message).toMatch(/^tickets-\d crashes after a commit to tickets .*: The invariant returned false/);
-  expect(await explore(tickets(true), { ...scenario, seeds: 1 })).not.toHaveProperty('exploration');
+  expect(await explore(ticketsFixture(true), { ...scenario, seeds: 1 })).not.toHaveProperty('exploration');
 });
 
 it('says what an operation that never succeeds needs, and takes it from the setup', async () => {
@@ -233,7 +248,7 @@ it('goes on after a finding, with awkward text and boundaries', async () => {
 });
 
 it('does not pass when the budget ends before anything was tested', async () => {
-  expect((await explore(tickets(true), { budgetMs: 0.001 })).message).toContain('tested nothing');
+  expect((await explore(ticketsFixture(true), { budgetMs: 0.001 })).message).toContain('tested nothing');
 });
 
 it.each([
@@ -241,4 +256,6 @@ it.each([
   [{ accept: { 'crash:tickets.close': '' } }, 'accept must map the ids of findings to reasons'],
   [{ setup: {} }, 'setup must be a function.'],
   [{ budgetMs: -1 }, 'budgetMs must be a positive number'],
-])('refuses %j', (options, message) => expect(explore(tickets(true), options)).rejects.toThrow(message));
+])('refuses %j', (options, message) =>
+  expect(explore(ticketsFixture(true), options)).rejects.toThrow(message),
+);

@@ -1,24 +1,24 @@
 import { describeError, HoldfastError, must, Prng } from '../../../foundation/std/index.ts';
-import type { Call, CallableOperation, CallSource, Step } from '../calls/call.ts';
+import type { CallableOperation, CallSource, ExecutedCall, SimulatedCall } from '../calls/call.ts';
 import { describeCall } from '../report/describe.ts';
-import { type Evidence, type Explored, findingId } from '../report/finding.ts';
-import { endsSimulation, type Run } from '../run.ts';
+import { type FindingEvidence, findingId, type RawExploration } from '../report/finding.ts';
+import { endsSimulation, type SimulationRun } from '../run.ts';
 import type { FaultKind } from '../world.ts';
-import { Budget } from './budget.ts';
-import { type Candidate, movesClock } from './candidate.ts';
-import { unfinishedWork } from './checks/check.ts';
-import { Comparison } from './comparison.ts';
-import { Coverage } from './coverage.ts';
-import { Examiner } from './examiner.ts';
-import { Findings } from './findings.ts';
-import { type Branch, Frontier } from './frontier.ts';
+import { ExplorationBudget } from './budget.ts';
+import { type CandidateCall, movesClock } from './candidate.ts';
+import { unfinishedWorkViolation } from './checks/check.ts';
+import { TrialComparator } from './comparison.ts';
+import { ExplorationCoverage } from './coverage.ts';
+import { CheckSelector } from './examiner.ts';
+import { FindingCollector } from './findings.ts';
+import { ExplorationFrontier, type UnexploredBranch } from './frontier.ts';
 import { limits } from './limits.ts';
-import { Sessions } from './sessions.ts';
+import { ExplorationSessionProvider } from './sessions.ts';
 import { State } from './state.ts';
 import { passesDeadline, timerCall } from './timers.ts';
-import { Walk } from './walk.ts';
+import { RandomWalk } from './walk.ts';
 
-export interface ExplorerOptions {
+export interface StateExplorerOptions {
   readonly source: CallSource;
   readonly seed: number;
   readonly faults: readonly FaultKind[];
@@ -27,38 +27,38 @@ export interface ExplorerOptions {
   /** The id of a finding at which to stop. */
   readonly until: string | undefined;
   /** Starts the system without faults, and runs the scenario's setup. */
-  start(seed: number): Promise<Run>;
+  start(seed: number): Promise<SimulationRun>;
   isOutOfTime(): boolean;
   /** Whether a finding fails the simulation, as opposed to being accepted. */
-  isFailure(evidence: Evidence): boolean;
+  isFailure(evidence: FindingEvidence): boolean;
 }
 
 /**
  * Finds bugs without an invariant, by comparing disturbed calls with undisturbed ones from the same state.
  * It walks from the initial state, one call at a time, and examines the calls that are possible at each step.
  */
-export class Explorer {
-  readonly #options: ExplorerOptions;
-  readonly #sessions: Sessions;
-  readonly #budget: Budget;
-  readonly #comparison: Comparison;
+export class StateExplorer {
+  readonly #options: StateExplorerOptions;
+  readonly #sessions: ExplorationSessionProvider;
+  readonly #budget: ExplorationBudget;
+  readonly #comparison: TrialComparator;
   readonly #random: Prng;
-  readonly #coverage = new Coverage();
-  readonly #findings = new Findings();
-  readonly #frontier = new Frontier();
+  readonly #coverage = new ExplorationCoverage();
+  readonly #findings = new FindingCollector();
+  readonly #frontier = new ExplorationFrontier();
   /** The operations that have ended a process. They are not called again. */
   readonly #fatal = new Set<string>();
   #isCutShort = false;
 
-  constructor(options: ExplorerOptions) {
+  constructor(options: StateExplorerOptions) {
     this.#options = options;
-    this.#sessions = new Sessions(options.start, options.seed);
-    this.#budget = new Budget(this.#sessions, options.source);
-    this.#comparison = new Comparison(options.ignore);
+    this.#sessions = new ExplorationSessionProvider(options.start, options.seed);
+    this.#budget = new ExplorationBudget(this.#sessions, options.source);
+    this.#comparison = new TrialComparator(options.ignore);
     this.#random = new Prng(options.seed);
   }
 
-  async explore(): Promise<Explored> {
+  async explore(): Promise<RawExploration> {
     try {
       if (await this.#watchIdle()) await this.#walkRepeatedly();
     } finally {
@@ -119,7 +119,8 @@ export class Explorer {
       ignored: [...sessions.timing.periodic],
     });
 
-    const rests = async (from: State) => unfinishedWork(await from.serial(limits.idleMs), [], 'the start');
+    const rests = async (from: State) =>
+      unfinishedWorkViolation(await from.serial(limits.idleMs), [], 'the start');
     return !(await this.#findings.run(rests, state));
   }
 
@@ -173,10 +174,10 @@ export class Explorer {
   /**
    * Runs one walk, either from the initial state or from a branch that the walk with this index did not take.
    */
-  async #walk(index: number, branch?: Branch): Promise<void> {
+  async #walk(index: number, branch?: UnexploredBranch): Promise<void> {
     const depth = Math.min(limits.depthBase + this.#writerCount, limits.depthMax);
     const userCount = limits.usersOfWalks[index % limits.usersOfWalks.length] ?? 1;
-    const walk = new Walk({
+    const walk = new RandomWalk({
       coverage: this.#coverage,
       frontier: this.#frontier,
       random: this.#random,
@@ -192,12 +193,12 @@ export class Explorer {
     }
   }
 
-  async #advance(history: Step[], call: Call): Promise<void> {
+  async #advance(history: ExecutedCall[], call: SimulatedCall): Promise<void> {
     const needsFresh = this.#coverage.usesMemory.has(call.operation.name);
     history.push(await this.#sessions.advance(history, call, needsFresh));
   }
 
-  async #follow(walk: Walk, index: number, history: Step[]): Promise<void> {
+  async #follow(walk: RandomWalk, index: number, history: ExecutedCall[]): Promise<void> {
     const { source, faults } = this.#options;
     const coverage = this.#coverage;
     const parts = {
@@ -222,7 +223,7 @@ export class Explorer {
         wants,
       });
 
-      const examiner = new Examiner(new State(this.#sessions, this.#comparison, [...history]), parts);
+      const examiner = new CheckSelector(new State(this.#sessions, this.#comparison, [...history]), parts);
       const calls = [...proposed, ...timers.map(timerCall)].filter(
         (call) => wants(call.operation) && !this.#isNeedless(call, walk, history),
       );
@@ -239,12 +240,12 @@ export class Explorer {
   }
 
   async #tryEach(
-    examiner: Examiner,
-    calls: readonly Call[],
-    history: readonly Step[],
-  ): Promise<Candidate[]> {
+    examiner: CheckSelector,
+    calls: readonly SimulatedCall[],
+    history: readonly ExecutedCall[],
+  ): Promise<CandidateCall[]> {
     const coverage = this.#coverage;
-    const candidates: Candidate[] = [];
+    const candidates: CandidateCall[] = [];
 
     for (const call of calls) {
       const { name, isPreparation } = call.operation;
@@ -265,7 +266,11 @@ export class Explorer {
   }
 
   /** Whether a read or a sign-in can be skipped: it has succeeded, and its tables have not changed since. */
-  #isNeedless({ operation, isProbe }: Call, walk: Walk, history: readonly Step[]): boolean {
+  #isNeedless(
+    { operation, isProbe }: SimulatedCall,
+    walk: RandomWalk,
+    history: readonly ExecutedCall[],
+  ): boolean {
     const coverage = this.#coverage;
     const { name, method } = operation;
     const isPlainRead = method === 'GET' && !coverage.cachedReads.has(name);
@@ -278,7 +283,7 @@ export class Explorer {
   }
 
   /** Records an uncaught exception in a service, which stops the simulated system and so ends the walk. */
-  async #noteException(error: unknown, history: readonly Step[]): Promise<void> {
+  async #noteException(error: unknown, history: readonly ExecutedCall[]): Promise<void> {
     const { run } = this.#sessions;
     const isFromService = await this.#sessions.close().then(
       () => false,

@@ -1,14 +1,14 @@
-import { type CheckName, type Evidence, findingId, isWarning } from '../report/finding.ts';
-import type { Check, Violation } from './checks/check.ts';
-import { evidenceOf } from './evidence.ts';
+import { type CheckName, type FindingEvidence, findingId, isWarning } from '../report/finding.ts';
+import type { CheckViolation, ExplorationCheck } from './checks/check.ts';
+import { violationEvidenceOf } from './evidence.ts';
 import { limits } from './limits.ts';
 import type { State } from './state.ts';
 
-const idOf = ({ check, subject }: Violation): string => findingId(check, subject);
+const idOf = ({ check, subject }: CheckViolation): string => findingId(check, subject);
 
 /** Runs checks, and keeps each distinct violation that fresh starts of the system confirm. */
-export class Findings {
-  readonly confirmed = new Map<string, Evidence>();
+export class FindingCollector {
+  readonly confirmed = new Map<string, FindingEvidence>();
   /** How often each unconfirmed violation has been investigated. */
   readonly #investigations = new Map<string, number>();
   /** The violations that were reproducible with restored tables, but not after a restart of the system. */
@@ -23,7 +23,7 @@ export class Findings {
   }
 
   /** Resolves to whether the check shows a confirmed failure, new or not. */
-  async run(check: Check, state: State): Promise<boolean> {
+  async run(check: ExplorationCheck, state: State): Promise<boolean> {
     const suspected = await check(state);
     if (suspected === undefined) return false;
 
@@ -39,9 +39,9 @@ export class Findings {
     return this.confirmed.has(id) && !isWarning(suspected.check);
   }
 
-  async #investigate(check: Check, suspected: Violation, state: State): Promise<void> {
+  async #investigate(check: ExplorationCheck, suspected: CheckViolation, state: State): Promise<void> {
     const id = idOf(suspected);
-    const repeat = async (from: State): Promise<Violation | undefined> => {
+    const repeat = async (from: State): Promise<CheckViolation | undefined> => {
       const violation = await check(from);
       return violation && idOf(violation) === id ? violation : undefined;
     };
@@ -58,7 +58,7 @@ export class Findings {
       const violation = await repeat(careful);
       if (violation === undefined) continue;
 
-      this.confirmed.set(id, evidenceOf(violation, careful));
+      this.confirmed.set(id, violationEvidenceOf(violation, careful));
       return;
     }
   }
@@ -69,9 +69,9 @@ export class Findings {
  * there is one.
  */
 async function study(
-  { check, allowed }: Violation,
+  { check, allowed }: CheckViolation,
   state: State,
-  repeat: Check,
+  repeat: ExplorationCheck,
 ): Promise<State | undefined> {
   if (allowed.length === 0) return state;
 
@@ -86,7 +86,7 @@ async function study(
 }
 
 /** Takes calls out of the history, in ever smaller groups, while the violation remains (Zeller's ddmin). */
-async function shrink(state: State, repeat: Check): Promise<State['history']> {
+async function shrink(state: State, repeat: ExplorationCheck): Promise<State['history']> {
   let { history } = state;
   let runs = 0;
   for (let size = Math.ceil(history.length / 3); size > 0; size = Math.floor(size / 2)) {

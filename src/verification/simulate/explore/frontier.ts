@@ -1,15 +1,15 @@
-import type { Step } from '../calls/call.ts';
-import type { Candidate } from './candidate.ts';
+import type { ExecutedCall } from '../calls/call.ts';
+import type { CandidateCall } from './candidate.ts';
 
 /** A call that no walk has taken yet, with the calls that lead up to it. */
-export interface Branch {
+export interface UnexploredBranch {
   /** The index of the walk that found this call but did not take it. */
   readonly walk: number;
-  readonly history: readonly Step[];
-  readonly candidate: Candidate;
+  readonly history: readonly ExecutedCall[];
+  readonly candidate: CandidateCall;
 }
 
-const featuresOf = ({ behaviour, labels }: Candidate): string[] => [
+const featuresOf = ({ behaviour, labels }: CandidateCall): string[] => [
   behaviour,
   ...labels.map((label) => `${behaviour} ${label}`),
 ];
@@ -19,17 +19,17 @@ const featuresOf = ({ behaviour, labels }: Candidate): string[] => [
  * in a coverage-guided fuzzer. A deep state can then be reached one random step at a time, instead of by one
  * lucky sequence.
  */
-export class Frontier {
+export class ExplorationFrontier {
   readonly #taken = new Set<string>();
-  readonly #branches = new Map<string, Branch>();
+  readonly #branches = new Map<string, UnexploredBranch>();
 
   /** Whether the call has a combination of behaviour and label that no step so far has had. */
-  isNew(candidate: Candidate): boolean {
+  isNew(candidate: CandidateCall): boolean {
     return featuresOf(candidate).some((feature) => !this.#taken.has(feature));
   }
 
   /** Records a branch, keeping the shortest call sequence to each new feature. */
-  offer(branch: Branch): void {
+  offer(branch: UnexploredBranch): void {
     for (const feature of featuresOf(branch.candidate)) {
       const knownLength = this.#branches.get(feature)?.history.length ?? Infinity;
       if (!this.#taken.has(feature) && branch.history.length < knownLength)
@@ -37,7 +37,7 @@ export class Frontier {
     }
   }
 
-  take(candidate: Candidate): void {
+  take(candidate: CandidateCall): void {
     for (const feature of featuresOf(candidate)) {
       this.#taken.add(feature);
       this.#branches.delete(feature);
@@ -45,7 +45,7 @@ export class Frontier {
   }
 
   /** The branch that has waited longest. */
-  get next(): Branch | undefined {
+  get next(): UnexploredBranch | undefined {
     return this.#branches.values().next().value;
   }
 }

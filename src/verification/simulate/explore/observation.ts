@@ -1,20 +1,20 @@
-import type { Aliases } from '../calls/aliases.ts';
-import type { Reply } from '../calls/call.ts';
-import { fieldsOf, jsonOf, leavesOf, parseIfJson } from '../calls/values.ts';
+import type { ReplayIdTranslator } from '../calls/aliases.ts';
+import type { CallReply } from '../calls/call.ts';
+import { fieldNamesInPath, jsonLeavesOf, parseIfJson, stringifyLeniently } from '../calls/values.ts';
 import type { ExternalServer } from '../externals.ts';
 import type { FaultPoint } from '../points.ts';
-import type { Row, Tables } from '../tables/store.ts';
-import type { StoryEvent } from '../world.ts';
+import type { RowsByTable, TableRow } from '../tables/store.ts';
+import type { RunLogEvent } from '../world.ts';
 
 /** A fault point that a trial passed. Its label and visit count identify the same point in another trial. */
-export interface PassedPoint extends FaultPoint {
+export interface VisitedFaultPoint extends FaultPoint {
   readonly label: string;
   readonly visit: number;
   readonly service: string;
 }
 
 /** A request that an outside API has carried out. */
-export interface OutsideEffect {
+export interface ExternalApiEffect {
   readonly host: string;
   readonly request: string;
   readonly body: unknown;
@@ -24,16 +24,16 @@ export interface OutsideEffect {
 }
 
 /** What a trial did. */
-export interface Observation {
+export interface TrialObservation {
   /** In the order in which the calls were sent. */
-  readonly replies: readonly Reply[];
-  readonly points: readonly PassedPoint[];
+  readonly replies: readonly CallReply[];
+  readonly points: readonly VisitedFaultPoint[];
   /** The fault point at which the fault was injected, if the trial reached it. */
-  readonly struck: PassedPoint | undefined;
+  readonly struck: VisitedFaultPoint | undefined;
   /** The rows that the trial added and removed. An updated row appears in both. */
-  readonly added: Tables;
-  readonly removed: Tables;
-  readonly outside: readonly OutsideEffect[];
+  readonly added: RowsByTable;
+  readonly removed: RowsByTable;
+  readonly outside: readonly ExternalApiEffect[];
   /** The values in the tables before the trial: texts as they are, and others as `<column>=<value>`. */
   readonly oldValues: ReadonlySet<string>;
   readonly unfinished: readonly string[];
@@ -46,16 +46,16 @@ export interface Observation {
   /** The wall time at which the run began, plus the time that its history has skipped. */
   readonly epochMs: number;
   readonly hasSkippedTime: boolean;
-  readonly story: readonly StoryEvent[];
+  readonly story: readonly RunLogEvent[];
   /** Maps the ids in the event log, which are this run's, to the recorded ids in the other fields. */
-  readonly aliases: Aliases;
+  readonly aliases: ReplayIdTranslator;
 }
 
-export const hasEffect = ({ added, removed, outside }: Observation): boolean =>
+export const hasEffect = ({ added, removed, outside }: TrialObservation): boolean =>
   Object.keys(added).length + Object.keys(removed).length + outside.length > 0;
 
 /** Multiset difference: removes from `all` one equal item for each item of `others`. */
-export function subtract<T>(
+export function multisetDifference<T>(
   all: readonly T[],
   others: readonly T[],
   keyOf: (item: T) => string = String,
@@ -65,10 +65,10 @@ export function subtract<T>(
 }
 
 /** The rows that `tables` has and `others` lacks. */
-export function rowsOnlyIn(tables: Tables, others: Tables): Tables {
-  const entries = Object.entries(tables).map(([name, rows]): [string, Row[]] => [
+export function rowsOnlyIn(tables: RowsByTable, others: RowsByTable): RowsByTable {
+  const entries = Object.entries(tables).map(([name, rows]): [string, TableRow[]] => [
     name,
-    subtract(rows, others[name] ?? [], JSON.stringify),
+    multisetDifference(rows, others[name] ?? [], JSON.stringify),
   ]);
   return Object.fromEntries(entries.filter(([, rows]) => rows.length > 0));
 }
@@ -83,16 +83,19 @@ export function oldValueKey(column: string, value: unknown): string {
   return `${entity ? `${column.split('.', 1)} ${entity}` : column}=${value}`;
 }
 
-export const oldValuesOf = (tables: Tables): Set<string> =>
-  new Set(leavesOf(tables).map((leaf) => oldValueKey(fieldsOf(leaf).join('.'), leaf.value)));
+export const oldValuesOf = (tables: RowsByTable): Set<string> =>
+  new Set(jsonLeavesOf(tables).map((leaf) => oldValueKey(fieldNamesInPath(leaf).join('.'), leaf.value)));
 
 const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
 
 /**
  * Returns the outside requests that had an effect: no reads, and no repeats that the API would deduplicate.
  */
-export function effectsOf(host: string, { accepted, responses }: ExternalServer): OutsideEffect[] {
-  const effects = new Map<unknown, OutsideEffect>();
+export function externalEffectsOf(
+  host: string,
+  { accepted, responses }: ExternalServer,
+): ExternalApiEffect[] {
+  const effects = new Map<unknown, ExternalApiEffect>();
   for (const [index, received] of accepted.entries()) {
     const { method, path, headers, body: text } = received;
     if (method === 'GET' || method === 'HEAD') continue;
@@ -101,8 +104,10 @@ export function effectsOf(host: string, { accepted, responses }: ExternalServer)
     const request = `${method} ${path}`;
 
     const inHeader = Object.entries(headers).find(([name]) => /idempot|dedup/.test(name))?.[1];
-    const hasKeyField = leavesOf(body).some((leaf) => keyName.test(fieldsOf(leaf).at(-1) ?? ''));
-    const key = inHeader ?? (hasKeyField ? jsonOf(body) : undefined);
+    const hasKeyField = jsonLeavesOf(body).some((leaf) =>
+      keyName.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+    );
+    const key = inHeader ?? (hasKeyField ? stringifyLeniently(body) : undefined);
     // The last PUT or DELETE of a resource decides its state.
     const replaces = method === 'PUT' || method === 'DELETE';
     const identity = replaces ? path : key === undefined ? index : `${request} ${key}`;

@@ -1,52 +1,52 @@
-import { Aliases } from '../calls/aliases.ts';
-import type { Call, Step } from '../calls/call.ts';
-import { secretsIn } from '../calls/secrets.ts';
-import type { Run } from '../run.ts';
-import type { Tables } from '../tables/store.ts';
+import { ReplayIdTranslator } from '../calls/aliases.ts';
+import type { ExecutedCall, SimulatedCall } from '../calls/call.ts';
+import { extractTokensAndCodes } from '../calls/secrets.ts';
+import type { SimulationRun } from '../run.ts';
+import type { RowsByTable } from '../tables/store.ts';
 import { limits } from './limits.ts';
-import { effectsOf, type Observation, oldValuesOf, rowsOnlyIn } from './observation.ts';
-import { deadlinesOf } from './timers.ts';
-import type { Timing } from './timing.ts';
-import { Trial } from './trial.ts';
+import { externalEffectsOf, oldValuesOf, rowsOnlyIn, type TrialObservation } from './observation.ts';
+import { deadlinesByColumn } from './timers.ts';
+import type { TimerWriteTracker } from './timing.ts';
+import { ExplorationTrial } from './trial.ts';
 
-export type TrialScript = (trial: Trial) => Promise<unknown>;
+export type TrialScript = (trial: ExplorationTrial) => Promise<unknown>;
 
 /** What a system has before its first call. */
 export interface InitialState {
   readonly given: unknown;
-  readonly tables: Tables;
+  readonly tables: RowsByTable;
 }
 
 /** A running system that has executed some calls. Its methods run in the client's simulated process. */
-export class Session {
-  readonly run: Run;
-  readonly aliases = new Aliases();
-  readonly history: Step[] = [];
+export class ExplorationSession {
+  readonly run: SimulationRun;
+  readonly aliases = new ReplayIdTranslator();
+  readonly history: ExecutedCall[] = [];
   /**
    * Whether no trial has run yet, so that the services' in-memory state is still the one that the history of
    * calls produced.
    */
   isPristine = true;
-  readonly #timing: Timing;
-  #tables: Tables = {};
+  readonly #timing: TimerWriteTracker;
+  #tables: RowsByTable = {};
   #oldValues: ReadonlySet<string> = new Set();
   #restorers: (() => Promise<boolean>)[] | undefined;
   #isDirty = false;
   /** The time that trials have taken, by the wall clock. */
   #agedMs = 0;
 
-  constructor(run: Run, timing: Timing) {
+  constructor(run: SimulationRun, timing: TimerWriteTracker) {
     this.run = run;
     this.#timing = timing;
   }
 
   /** The rows after the history, with the recorded ids. */
-  get tables(): Tables {
+  get tables(): RowsByTable {
     return this.aliases.toRecorded(this.#tables);
   }
 
   /** The names of the deadlines in the rows after the history that are still ahead. */
-  readonly deadlines = (): string[] => [...deadlinesOf(this.#tables).keys()];
+  readonly deadlines = (): string[] => [...deadlinesByColumn(this.#tables).keys()];
 
   async begin(recorded: InitialState | undefined): Promise<InitialState> {
     await this.#play((trial) => trial.settle(), false);
@@ -57,7 +57,7 @@ export class Session {
   }
 
   /** Runs a call and appends it to the history. `recorded` is its result in an earlier session. */
-  async advance(call: Call, recorded?: Step): Promise<Step> {
+  async advance(call: SimulatedCall, recorded?: ExecutedCall): Promise<ExecutedCall> {
     const { mails } = this.run.simulated;
     const mailCount = mails().length;
     const { replies, outside } = await this.#play((trial) => trial.call(call), false);
@@ -65,7 +65,7 @@ export class Session {
     const tables = await this.run.snapshot();
     const bodies = outside.map(({ body }) => ({ body }));
     const sent = mails().slice(mailCount);
-    const secrets = secretsIn([...bodies, ...sent.map(({ text, html }) => text || html)]);
+    const secrets = extractTokensAndCodes([...bodies, ...sent.map(({ text, html }) => text || html)]);
     const issued = [...this.run.externals.values()].flatMap(({ accepted, responses }) =>
       accepted.map((request) => ({ path: request.path, body: responses.get(request) })),
     );
@@ -89,7 +89,7 @@ export class Session {
     return true;
   }
 
-  async observe(script: TrialScript, isCareful: boolean): Promise<Observation> {
+  async observe(script: TrialScript, isCareful: boolean): Promise<TrialObservation> {
     const { run, aliases } = this;
     await this.#checkpoint();
     const startMs = Date.now();
@@ -131,21 +131,21 @@ export class Session {
   async #play(
     script: TrialScript,
     isCareful: boolean,
-  ): Promise<Pick<Observation, 'replies' | 'outside'> & { readonly trial: Trial }> {
+  ): Promise<Pick<TrialObservation, 'replies' | 'outside'> & { readonly trial: ExplorationTrial }> {
     const { run, aliases } = this;
     const timing = this.#timing;
     run.world.story.length = 0;
     for (const server of run.externals.values()) server.accepted.length = 0;
 
     const quietMs = timing.quietMs(isCareful);
-    const trial = new Trial(run, { aliases, quietMs, isNoise: timing.isNoise });
+    const trial = new ExplorationTrial(run, { aliases, quietMs, isNoise: timing.isNoise });
     await script(trial);
     const replies = await Promise.all(trial.replies);
     run.world.onPoint = undefined;
     timing.noteDeferred(trial.deferredMs);
 
     const outside = [...run.externals].flatMap(([origin, server]) =>
-      effectsOf(new URL(origin).host, server),
+      externalEffectsOf(new URL(origin).host, server),
     );
     return { trial, replies, outside };
   }

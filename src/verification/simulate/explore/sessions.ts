@@ -1,11 +1,11 @@
 import { crc32 } from 'node:zlib';
-import type { Call, Step } from '../calls/call.ts';
-import type { Run } from '../run.ts';
-import type { Tables } from '../tables/store.ts';
+import type { ExecutedCall, SimulatedCall } from '../calls/call.ts';
+import type { SimulationRun } from '../run.ts';
+import type { RowsByTable } from '../tables/store.ts';
 import { limits } from './limits.ts';
-import type { Observation } from './observation.ts';
-import { type InitialState, Session, type TrialScript } from './session.ts';
-import { Timing } from './timing.ts';
+import type { TrialObservation } from './observation.ts';
+import { ExplorationSession, type InitialState, type TrialScript } from './session.ts';
+import { TimerWriteTracker } from './timing.ts';
 
 export interface TrialMode {
   /** Starts the system anew and replays the history, which resets memory and pending events too. */
@@ -17,25 +17,25 @@ export interface TrialMode {
 }
 
 /** Provides a system in the state after any history: by restoring its tables, or else by starting anew. */
-export class Sessions {
+export class ExplorationSessionProvider {
   trials = 0;
   starts = 0;
   /** The trials that have waited for something to expire. */
   longTrials = 0;
-  readonly timing = new Timing();
-  readonly #start: (seed: number) => Promise<Run>;
+  readonly timing = new TimerWriteTracker();
+  readonly #start: (seed: number) => Promise<SimulationRun>;
   readonly #seed: number;
   #initial: InitialState | undefined;
-  #current: Session | undefined;
+  #current: ExplorationSession | undefined;
   #workOfClosed = 0;
 
-  constructor(start: (seed: number) => Promise<Run>, seed: number) {
+  constructor(start: (seed: number) => Promise<SimulationRun>, seed: number) {
     this.#start = start;
     this.#seed = seed;
   }
 
   /** The system that runs at present. */
-  get run(): Run | undefined {
+  get run(): SimulationRun | undefined {
     return this.#current?.run;
   }
 
@@ -48,7 +48,11 @@ export class Sessions {
     return this.#workOfClosed + startWork + run.world.scheduler.eventCount;
   }
 
-  async observe(history: readonly Step[], script: TrialScript, mode: TrialMode = {}): Promise<Observation> {
+  async observe(
+    history: readonly ExecutedCall[],
+    script: TrialScript,
+    mode: TrialMode = {},
+  ): Promise<TrialObservation> {
     const { isFresh = false, isCareful = false } = mode;
     const session = await this.#sessionAfter(history, isFresh);
     this.trials += 1;
@@ -59,14 +63,18 @@ export class Sessions {
     return observation;
   }
 
-  async advance(history: readonly Step[], call: Call, isFresh: boolean): Promise<Step> {
+  async advance(
+    history: readonly ExecutedCall[],
+    call: SimulatedCall,
+    isFresh: boolean,
+  ): Promise<ExecutedCall> {
     const session = await this.#sessionAfter(history, isFresh);
     return session.run.inClient('A call', () => session.advance(call));
   }
 
   async stateAfter(
-    history: readonly Step[],
-  ): Promise<{ given: unknown; tables: Tables; timers: string[]; scheduleCount: number }> {
+    history: readonly ExecutedCall[],
+  ): Promise<{ given: unknown; tables: RowsByTable; timers: string[]; scheduleCount: number }> {
     const { run, tables, deadlines } = await this.#sessionAfter(history, false);
     return run.inClient('A query', async () => {
       const timers = [...new Set(await run.timers())];
@@ -86,7 +94,7 @@ export class Sessions {
     await session?.run.close();
   }
 
-  async #sessionAfter(history: readonly Step[], isFresh: boolean): Promise<Session> {
+  async #sessionAfter(history: readonly ExecutedCall[], isFresh: boolean): Promise<ExplorationSession> {
     const current = this.#current;
     const isThere =
       current?.history.length === history.length &&
@@ -98,7 +106,7 @@ export class Sessions {
     await this.close();
     // Each session has its own seed, so that it never generates an id that the history already uses.
     const run = await this.#start(crc32(`${this.#seed} ${this.starts++}`));
-    const session = new Session(run, this.timing);
+    const session = new ExplorationSession(run, this.timing);
     this.#current = session;
     await run.inClient('The replay of earlier calls', async () => {
       this.#initial = await session.begin(this.#initial);

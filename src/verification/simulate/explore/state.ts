@@ -1,32 +1,37 @@
-import type { Call, Step } from '../calls/call.ts';
-import { jsonOf } from '../calls/values.ts';
-import type { Comparison } from './comparison.ts';
+import type { ExecutedCall, SimulatedCall } from '../calls/call.ts';
+import { stringifyLeniently } from '../calls/values.ts';
+import type { TrialComparator } from './comparison.ts';
 import { limits } from './limits.ts';
-import type { Observation } from './observation.ts';
+import type { TrialObservation } from './observation.ts';
 import type { TrialScript } from './session.ts';
-import type { Sessions, TrialMode } from './sessions.ts';
-import type { Trial } from './trial.ts';
+import type { ExplorationSessionProvider, TrialMode } from './sessions.ts';
+import type { ExplorationTrial } from './trial.ts';
 
 /** A call on the first instance, a call with the index of its instance, or a wait in milliseconds. */
-export type SerialAction = Call | readonly [call: Call, instance: number] | number;
+export type SerialAction = SimulatedCall | readonly [call: SimulatedCall, instance: number] | number;
 
-const placed = (action: Exclude<SerialAction, number>): readonly [Call, number] =>
+const placed = (action: Exclude<SerialAction, number>): readonly [SimulatedCall, number] =>
   'operation' in action ? [action, 0] : action;
 
-async function perform(trial: Trial, actions: readonly SerialAction[]): Promise<void> {
+async function perform(trial: ExplorationTrial, actions: readonly SerialAction[]): Promise<void> {
   for (const action of actions)
     await (typeof action === 'number' ? trial.wait(action) : trial.call(...placed(action)));
 }
 
 /** The system after a history of calls. Every trial begins in this state. */
 export class State {
-  readonly history: readonly Step[];
-  readonly comparison: Comparison;
+  readonly history: readonly ExecutedCall[];
+  readonly comparison: TrialComparator;
   readonly mode: TrialMode;
-  readonly #sessions: Sessions;
-  readonly #serial = new Map<string, { actions: readonly SerialAction[]; observation: Observation }>();
+  readonly #sessions: ExplorationSessionProvider;
+  readonly #serial = new Map<string, { actions: readonly SerialAction[]; observation: TrialObservation }>();
 
-  constructor(sessions: Sessions, comparison: Comparison, history: readonly Step[], mode: TrialMode = {}) {
+  constructor(
+    sessions: ExplorationSessionProvider,
+    comparison: TrialComparator,
+    history: readonly ExecutedCall[],
+    mode: TrialMode = {},
+  ) {
     this.#sessions = sessions;
     this.comparison = comparison;
     this.history = history;
@@ -39,7 +44,7 @@ export class State {
   }
 
   /** Returns a copy of this state with the given mode and history, and no cached trial results. */
-  with(mode: TrialMode, history: readonly Step[] = this.history): State {
+  with(mode: TrialMode, history: readonly ExecutedCall[] = this.history): State {
     return new State(this.#sessions, this.comparison, history, mode);
   }
 
@@ -48,14 +53,14 @@ export class State {
     this.#serial.clear();
   }
 
-  observe(script: TrialScript): Promise<Observation> {
+  observe(script: TrialScript): Promise<TrialObservation> {
     return this.#sessions.observe(this.history, script, this.mode);
   }
 
   /** Runs calls one at a time, undisturbed. The result is remembered. */
-  async serial(...given: SerialAction[]): Promise<Observation> {
+  async serial(...given: SerialAction[]): Promise<TrialObservation> {
     const actions = given.filter((action) => action !== 0);
-    const key = jsonOf(
+    const key = stringifyLeniently(
       actions.map((action) => {
         if (typeof action === 'number') return action;
         const [call, instance] = placed(action);

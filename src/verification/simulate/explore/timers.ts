@@ -1,10 +1,10 @@
 // Pseudo-calls that let time pass, so that timers and deadlines are explored like any call.
-import type { Call, CallableOperation } from '../calls/call.ts';
-import { wordsOf } from '../calls/values.ts';
-import type { Run } from '../run.ts';
-import { clockTimer } from '../tables/platform-work.ts';
-import type { Tables } from '../tables/store.ts';
-import { timeOf } from './comparison.ts';
+import type { CallableOperation, SimulatedCall } from '../calls/call.ts';
+import { splitIntoSingularWords } from '../calls/values.ts';
+import type { SimulationRun } from '../run.ts';
+import { clockTimerName } from '../tables/platform-work.ts';
+import type { RowsByTable } from '../tables/store.ts';
+import { parseTimestamp } from './comparison.ts';
 import { limits } from './limits.ts';
 
 const deadlineWord = /^(expir\w*|until|deadline|due|end|renew\w*|next)$/;
@@ -15,7 +15,11 @@ const deadlineWord = /^(expir\w*|until|deadline|due|end|renew\w*|next)$/;
 const sessionTable = /\.sessions?$/i;
 const deadlinePrefix = 'the deadline in ';
 
-function pseudoCall(name: string, movesClock: boolean, act: (run: Run) => Promise<void>): Call {
+function pseudoCall(
+  name: string,
+  movesClock: boolean,
+  act: (run: SimulationRun) => Promise<void>,
+): SimulatedCall {
   const send: CallableOperation['send'] = async (_, { run }) => {
     await act(run);
     return { status: 200 };
@@ -27,24 +31,25 @@ function pseudoCall(name: string, movesClock: boolean, act: (run: Run) => Promis
 }
 
 /** Makes the work of this name due, or passes the deadlines of this name. */
-export function timerCall(name: string): Call {
+export function timerCall(name: string): SimulatedCall {
   const isDeadline = name.startsWith(deadlinePrefix);
 
-  return pseudoCall(name, isDeadline || name === clockTimer, async (run) => {
+  return pseudoCall(name, isDeadline || name === clockTimerName, async (run) => {
     run.world.tell({ type: 'note', from: run.client.name, text: `${name} becomes due` });
-    if (isDeadline) skipTo(run, deadlinesOf(await run.snapshot()).get(name) ?? 0);
+    if (isDeadline) skipTo(run, deadlinesByColumn(await run.snapshot()).get(name) ?? 0);
     await run.fire(name);
     await run.client.sleep(limits.stallMs);
   });
 }
 
-export const passesDeadline = ({ operation }: Call): boolean => operation.name.startsWith(deadlinePrefix);
+export const passesDeadline = ({ operation }: SimulatedCall): boolean =>
+  operation.name.startsWith(deadlinePrefix);
 
 /**
  * Returns the latest time in each column of deadlines, such as `expires_at`, if it is still ahead. The keys
  * are names for `timerCall`. Runs in a simulated process.
  */
-export function deadlinesOf(tables: Tables): Map<string, number> {
+export function deadlinesByColumn(tables: RowsByTable): Map<string, number> {
   const deadlines = new Map<string, number>();
   const soonMs = Date.now() + limits.stallMs;
 
@@ -52,8 +57,10 @@ export function deadlinesOf(tables: Tables): Map<string, number> {
     if (sessionTable.test(table)) continue;
     const columns = Object.keys(rows[0] ?? {});
 
-    for (const column of columns.filter((name) => wordsOf(name).some((word) => deadlineWord.test(word)))) {
-      const latestMs = rows.reduce((max, row) => Math.max(max, timeOf(row[column]) ?? 0), 0);
+    for (const column of columns.filter((name) =>
+      splitIntoSingularWords(name).some((word) => deadlineWord.test(word)),
+    )) {
+      const latestMs = rows.reduce((max, row) => Math.max(max, parseTimestamp(row[column]) ?? 0), 0);
       const isWithinReach = latestMs > soonMs && latestMs < soonMs + limits.deadlineMsMax;
       if (isWithinReach) deadlines.set(`${deadlinePrefix}${table}.${column}`, latestMs);
     }
@@ -61,12 +68,12 @@ export function deadlinesOf(tables: Tables): Map<string, number> {
   return deadlines;
 }
 
-function skipTo(run: Run, timeMs: number): void {
+function skipTo(run: SimulationRun, timeMs: number): void {
   run.simulated.skip(Math.max(0, timeMs - Date.now()));
 }
 
 /** Moves the clocks to `leadMs` before the schedule of this index is due. */
-export function scheduleApproach(index: number, leadMs: number): Call {
+export function approachScheduleCall(index: number, leadMs: number): SimulatedCall {
   return pseudoCall(`the moment before schedule ${index + 1}`, true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;
     skipTo(run, dueMs - leadMs - limits.stallMs);
@@ -75,8 +82,8 @@ export function scheduleApproach(index: number, leadMs: number): Call {
   });
 }
 
-/** Returns the call that runs the schedule after `scheduleApproach` has moved the clocks close to it. */
-export function scheduleRun(index: number): Call {
+/** Returns the call that runs the schedule after `approachScheduleCall` has moved the clocks close to it. */
+export function runScheduleCall(index: number): SimulatedCall {
   return pseudoCall('a schedule', true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;
     const isStillAhead = dueMs - Date.now() <= limits.serialLeadMs;

@@ -1,13 +1,13 @@
 import { type FaultPoint, isPlatformTable } from '../points.ts';
 import { limits } from './limits.ts';
-import type { PassedPoint } from './observation.ts';
+import type { VisitedFaultPoint } from './observation.ts';
 
 /** A read's statement, without its values and its result. */
 const statementOf = ({ tables, detail = '' }: FaultPoint): string =>
   `${tables} ${detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/\d+/g, '')}`;
 
 /** Tracks the writes that the application makes on its own timers, without being called. */
-export class Timing {
+export class TimerWriteTracker {
   /** The tables and hosts that the application writes to without being called. */
   readonly periodic = new Set<string>();
   readonly #polls = new Set<string>();
@@ -20,7 +20,7 @@ export class Timing {
   }
 
   /** Learns the periodic work from the fault points that the system passed while idle. */
-  noteIdle(points: readonly PassedPoint[]): void {
+  noteIdle(points: readonly VisitedFaultPoint[]): void {
     for (const { kind, visit, tables } of points) {
       if (kind === 'read' || visit === 1) continue;
       for (const table of tables) if (!isPlatformTable(table)) this.periodic.add(table);

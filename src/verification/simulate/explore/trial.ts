@@ -1,51 +1,54 @@
 import type { VirtualProcess } from '../../virtual-node/index.ts';
-import type { Aliases } from '../calls/aliases.ts';
-import type { Call, Reply } from '../calls/call.ts';
-import { describePoint, type FaultPoint, isBookkeeping } from '../points.ts';
-import type { Run } from '../run.ts';
+import type { ReplayIdTranslator } from '../calls/aliases.ts';
+import type { CallReply, SimulatedCall } from '../calls/call.ts';
+import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '../points.ts';
+import type { SimulationRun } from '../run.ts';
 import { limits } from './limits.ts';
-import type { PassedPoint } from './observation.ts';
+import type { VisitedFaultPoint } from './observation.ts';
 
 /** The fault to inject at a point. The paused work continues when the promise resolves. */
-export type Disturbance = (process: VirtualProcess, point: PassedPoint) => Promise<void> | undefined;
+export type FaultInjector = (
+  process: VirtualProcess,
+  point: VisitedFaultPoint,
+) => Promise<void> | undefined;
 
 export interface TrialSettings {
-  readonly aliases: Aliases;
+  readonly aliases: ReplayIdTranslator;
   readonly quietMs: number;
   /** Whether a point belongs to periodic work, not to the calls. */
   isNoise(point: FaultPoint): boolean;
 }
 
 /** Sends calls to a running system, and disturbs one point. It runs in the client's simulated process. */
-export class Trial {
-  readonly run: Run;
-  readonly points: PassedPoint[] = [];
-  readonly replies: Promise<Reply>[] = [];
-  struck: PassedPoint | undefined;
+export class ExplorationTrial {
+  readonly run: SimulationRun;
+  readonly points: VisitedFaultPoint[] = [];
+  readonly replies: Promise<CallReply>[] = [];
+  struck: VisitedFaultPoint | undefined;
   unfinished: readonly string[] = [];
   /** The longest time that the system seemed idle before it went on writing. */
   deferredMs = 0;
   readonly #settings: TrialSettings;
   readonly #visits = new Map<string, number>();
-  #planned: { readonly at: PassedPoint; readonly disturb: Disturbance } | undefined;
+  #planned: { readonly at: VisitedFaultPoint; readonly disturb: FaultInjector } | undefined;
   #holding: Promise<void> | undefined;
   #activeMs = 0;
   #isIdle = false;
 
-  constructor(run: Run, settings: TrialSettings) {
+  constructor(run: SimulationRun, settings: TrialSettings) {
     this.run = run;
     this.#settings = settings;
     run.world.onPoint = (process, point) => this.#pass(process, point);
   }
 
   /** Schedules a fault for the next call, at a point that the call passed when it ran alone. */
-  plan(at: PassedPoint, disturb: Disturbance): void {
+  plan(at: VisitedFaultPoint, disturb: FaultInjector): void {
     this.#visits.clear();
     this.#planned = { at, disturb };
   }
 
   /** Sends a call to the instance of this number, from 0. */
-  send(call: Call, instance: number): Promise<Reply> {
+  send(call: SimulatedCall, instance: number): Promise<CallReply> {
     const sending = this.run.send(this.#settings.aliases.actualCall(call), instance);
     const reply = Promise.race([sending, this.sleep(limits.callMsMax).then(() => ({ status: 0 }))]);
     this.replies.push(reply);
@@ -53,7 +56,7 @@ export class Trial {
   }
 
   /** Sends a call, and waits for all the work that it causes. */
-  async call(call: Call, instance = 0): Promise<Reply> {
+  async call(call: SimulatedCall, instance = 0): Promise<CallReply> {
     const reply = await this.send(call, instance);
     await this.settle();
     this.#planned = undefined;
@@ -100,14 +103,14 @@ export class Trial {
     if (this.#settings.isNoise(point)) return undefined;
     const { world, client } = this.run;
     if (point.kind !== 'read') {
-      const beginsWrite = point.phase === 'before' && !isBookkeeping(point);
+      const beginsWrite = point.phase === 'before' && !touchesOnlyPlatformTables(point);
       const isDeferred = beginsWrite && this.#isIdle && this.struck === undefined;
       if (isDeferred) this.deferredMs = Math.max(this.deferredMs, world.nowMs - this.#activeMs);
       this.#activeMs = world.nowMs;
     }
 
     const service = this.run.serviceOf(process);
-    const label = describePoint(point);
+    const label = describeFaultPoint(point);
     const visit = (this.#visits.get(`${service} ${label}`) ?? 0) + 1;
     this.#visits.set(`${service} ${label}`, visit);
     const passed = { ...point, service, label, visit };

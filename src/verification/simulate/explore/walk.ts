@@ -1,9 +1,15 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { type Call, type CallableOperation, isSuccess } from '../calls/call.ts';
-import { jsonOf } from '../calls/values.ts';
-import { type Candidate, movesClock, overlapOf, tablesAt, writesAny } from './candidate.ts';
-import type { Coverage } from './coverage.ts';
-import type { Frontier } from './frontier.ts';
+import { type CallableOperation, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
+import { stringifyLeniently } from '../calls/values.ts';
+import {
+  type CandidateCall,
+  describeCallOverlap,
+  movesClock,
+  tablesAtFaultPoints,
+  writesAnyTable,
+} from './candidate.ts';
+import type { ExplorationCoverage } from './coverage.ts';
+import type { ExplorationFrontier } from './frontier.ts';
 import { limits } from './limits.ts';
 import { passesDeadline } from './timers.ts';
 
@@ -18,20 +24,21 @@ const entersAccount =
  * Returns the key under which a call is counted. A refusal that writes, such as a failed sign-in, is counted
  * apart from the operation's successes.
  */
-const useOf = ({ call, alone }: Candidate): string =>
-  `${call.operation.name}${alone.replies.every(isSuccess) ? '' : ' refused'}`;
+const useOf = ({ call, alone }: CandidateCall): string =>
+  `${call.operation.name}${alone.replies.every(isSuccessReply) ? '' : ' refused'}`;
 
-const entryOf = ({ call }: Candidate): string => `${call.operation.name} ${jsonOf(call.input)}`;
+const entryOf = ({ call }: CandidateCall): string =>
+  `${call.operation.name} ${stringifyLeniently(call.input)}`;
 
 /** Whether a call reads a table that it writes, as one that enforces a quota does. */
-function mayHaveQuota(candidate: Candidate): boolean {
-  const read = tablesAt(candidate.alone.points.filter(({ kind }) => kind === 'read'));
-  return writesAny(candidate, read);
+function mayHaveQuota(candidate: CandidateCall): boolean {
+  const read = tablesAtFaultPoints(candidate.alone.points.filter(({ kind }) => kind === 'read'));
+  return writesAnyTable(candidate, read);
 }
 
-export interface WalkOptions {
-  readonly coverage: Coverage;
-  readonly frontier: Frontier;
+export interface RandomWalkOptions {
+  readonly coverage: ExplorationCoverage;
+  readonly frontier: ExplorationFrontier;
   readonly random: Prng;
   /** The number of steps, apart from new ones and those that add users or approach a quota. */
   readonly depth: number;
@@ -44,15 +51,15 @@ export interface WalkOptions {
  * seen before.
  */
 interface Burst {
-  last: Candidate;
+  last: CandidateCall;
   readonly amounts: Set<string>;
   missesLeft: number;
 }
 
 /** Chooses the generated calls that lead from one state to the next. */
-export class Walk {
-  readonly #coverage: Coverage;
-  readonly #frontier: Frontier;
+export class RandomWalk {
+  readonly #coverage: ExplorationCoverage;
+  readonly #frontier: ExplorationFrontier;
   readonly #random: Prng;
   readonly #userCount: number;
   readonly #uses = new Map<string, number>();
@@ -63,7 +70,7 @@ export class Walk {
   #entryMisses = 0;
   #burst: Burst | undefined;
 
-  constructor({ coverage, frontier, random, depth, userCount }: WalkOptions) {
+  constructor({ coverage, frontier, random, depth, userCount }: RandomWalkOptions) {
     this.#coverage = coverage;
     this.#frontier = frontier;
     this.#random = random;
@@ -78,7 +85,7 @@ export class Walk {
   wants({ name, method }: CallableOperation): boolean {
     if (this.#isEntering) return entersAccount.test(name);
     if (this.#burst === undefined) return true;
-    return method !== 'GET' && writesAny(this.#burst.last, this.#coverage.tablesOf(name));
+    return method !== 'GET' && writesAnyTable(this.#burst.last, this.#coverage.tablesOf(name));
   }
 
   get #isEntering(): boolean {
@@ -105,14 +112,14 @@ export class Walk {
   }
 
   /** The calls that change the state, and that a later walk could therefore begin with. */
-  branchesOf(candidates: readonly Candidate[]): Candidate[] {
+  branchesOf(candidates: readonly CandidateCall[]): CandidateCall[] {
     return this.#isEntering
       ? []
       : candidates.filter(({ call, isWriter }) => isWriter || passesDeadline(call));
   }
 
   /** Chooses the next call of the walk. Returns undefined if no call would lead to a new state. */
-  choose(candidates: readonly Candidate[]): Call | undefined {
+  choose(candidates: readonly CandidateCall[]): SimulatedCall | undefined {
     const useful = candidates.filter((candidate) => this.#leadsOn(candidate));
     if (this.#burst !== undefined) return this.#repeat(this.#burst, useful);
 
@@ -130,7 +137,7 @@ export class Walk {
   }
 
   /** Makes a call the next step. */
-  take(candidate: Candidate): Call {
+  take(candidate: CandidateCall): SimulatedCall {
     const { call, behaviour, labels, amounts } = candidate;
     if (this.#addsUser(candidate)) this.#entries.add(entryOf(candidate));
     this.#uses.set(useOf(candidate), this.#usesOf(candidate) + 1);
@@ -145,29 +152,29 @@ export class Walk {
     return call;
   }
 
-  #isNew(candidate: Candidate): boolean {
+  #isNew(candidate: CandidateCall): boolean {
     return candidate.isWriter && this.#frontier.isNew(candidate);
   }
 
-  #usesOf(candidate: Candidate): number {
+  #usesOf(candidate: CandidateCall): number {
     return this.#uses.get(useOf(candidate)) ?? 0;
   }
 
   /** Whether a call signs up or signs in one of the users that the walk still lacks. */
-  #addsUser(candidate: Candidate): boolean {
+  #addsUser(candidate: CandidateCall): boolean {
     const { call, alone } = candidate;
-    const enters = entersAccount.test(call.operation.name) && alone.replies.every(isSuccess);
+    const enters = entersAccount.test(call.operation.name) && alone.replies.every(isSuccessReply);
     return enters && this.#usesOf(candidate) < this.#userCount && !this.#entries.has(entryOf(candidate));
   }
 
-  #repeat(burst: Burst, candidates: readonly Candidate[]): Call | undefined {
+  #repeat(burst: Burst, candidates: readonly CandidateCall[]): SimulatedCall | undefined {
     const { call: last, labels } = burst.last;
-    const goesOn = (candidate: Candidate): boolean =>
+    const goesOn = (candidate: CandidateCall): boolean =>
       candidate.isWriter &&
       candidate.call.operation === last.operation &&
       !burst.amounts.has(candidate.amounts);
-    const similarity = (candidate: Candidate): number =>
-      overlapOf(candidate.call, last).length - (`${candidate.labels}` === `${labels}` ? 0 : 100);
+    const similarity = (candidate: CandidateCall): number =>
+      describeCallOverlap(candidate.call, last).length - (`${candidate.labels}` === `${labels}` ? 0 : 100);
     const [next] = candidates.filter(goesOn).sort((a, b) => similarity(b) - similarity(a));
 
     if (next === undefined) burst.missesLeft -= 1;
@@ -180,18 +187,18 @@ export class Walk {
   }
 
   /** Whether a call can lead to a new state. Even one that writes nothing may return a token or new ids. */
-  #leadsOn(candidate: Candidate): boolean {
+  #leadsOn(candidate: CandidateCall): boolean {
     const { call, alone, isWriter } = candidate;
     if (isWriter) return !movesClock(call);
     if (this.#addsUser(candidate)) return true;
 
     const { name, method } = call.operation;
     const [reply] = alone.replies;
-    if (reply === undefined || !isSuccess(reply) || call.operation.isTimer) return false;
+    if (reply === undefined || !isSuccessReply(reply) || call.operation.isTimer) return false;
 
     const uses = this.#uses.get(name) ?? 0;
     if (reply.cookies !== undefined) return uses < 2;
-    if (method === 'GET' && !/id|code|key|token|sku|\[/i.test(jsonOf(reply.body))) return false;
+    if (method === 'GET' && !/id|code|key|token|sku|\[/i.test(stringifyLeniently(reply.body))) return false;
     if (alone.points.length === 0) return uses < (method === 'GET' ? 1 : 2);
     return method !== 'GET' && reply.body !== undefined && uses < 2;
   }
@@ -200,14 +207,14 @@ export class Walk {
    * Ranks a call, lowest first. New steps and rarely used operations come early, and those that create
    * nothing or delete come late.
    */
-  #costOf(candidate: Candidate): number {
+  #costOf(candidate: CandidateCall): number {
     const { call, alone } = candidate;
     const { method, isTimer } = call.operation;
     const uses = this.#usesOf(candidate);
     if (this.#addsUser(candidate)) return uses - this.#userCount + this.#random.fraction();
 
     const onlyRemoves = Object.keys(alone.added).length === 0 && Object.keys(alone.removed).length > 0;
-    const isRefused = !alone.replies.every(isSuccess);
+    const isRefused = !alone.replies.every(isSuccessReply);
     const penalty = onlyRemoves || isTimer || isRefused ? 1.5 : method === 'GET' ? 2 : 0;
     const wear = this.#isNew(candidate) ? -noveltyBonus : Math.min(uses, 1) * firstUseBonus + uses;
     return wear + penalty + 2.5 * this.#random.fraction();

@@ -1,23 +1,23 @@
 import { describeError } from '../../../foundation/std/index.ts';
-import { describePoint } from '../points.ts';
-import { type Evidence, type Explored, findingId } from '../report/finding.ts';
-import type { Played } from '../seeds/play.ts';
-import type { World } from '../world.ts';
-import type { ExplorerOptions } from './explorer.ts';
+import { describeFaultPoint } from '../points.ts';
+import { type FindingEvidence, findingId, type RawExploration } from '../report/finding.ts';
+import type { ScenarioRunResult } from '../seeds/play.ts';
+import type { RunFaultsAndLog } from '../world.ts';
+import type { StateExplorerOptions } from './explorer.ts';
 import { limits } from './limits.ts';
 
 type Fault = 'crash' | 'pause';
 
 /** Runs a scenario without random faults. `prepare` runs before its workload. */
-type PlayScenario = (prepare: (world: World) => void) => Promise<Played>;
+type PlayScenario = (prepare: (world: RunFaultsAndLog) => void) => Promise<ScenarioRunResult>;
 
 /** Runs a scenario twice for each of its fault points: once with a crash there, and once with a stall. */
 export async function exploreWithInvariant(
   play: PlayScenario,
-  { faults, until = '', isOutOfTime }: Pick<ExplorerOptions, 'faults' | 'until' | 'isOutOfTime'>,
-): Promise<Explored> {
-  const evidence = new Map<string, Evidence>();
-  const note = ({ run, failure }: Played, cause: string): void => {
+  { faults, until = '', isOutOfTime }: Pick<StateExplorerOptions, 'faults' | 'until' | 'isOutOfTime'>,
+): Promise<RawExploration> {
+  const evidence = new Map<string, FindingEvidence>();
+  const note = ({ run, failure }: ScenarioRunResult, cause: string): void => {
     if (failure === undefined) return;
     const reason = describeError(failure.error);
     // Strip ids, so that repeats of an assertion count as one finding.
@@ -80,14 +80,18 @@ export async function exploreWithInvariant(
  * Injects a fault at the point with this index. The index is stable because a seed passes the same points in
  * the same order until the first fault.
  */
-function strike(world: World, index: number, kind: Fault): void {
+function strike(world: RunFaultsAndLog, index: number, kind: Fault): void {
   let passed = 0;
   world.needsSites = true;
   world.onPoint = (process, point) => {
     if (passed++ !== index) return;
     const action = kind === 'crash' ? 'crashes' : `stalls for ${limits.leaseStallMs / 1_000} s`;
     const site = point.site ? ` (${point.site})` : '';
-    world.tell({ type: 'fault', from: process.name, text: `${action} ${describePoint(point)}${site}` });
+    world.tell({
+      type: 'fault',
+      from: process.name,
+      text: `${action} ${describeFaultPoint(point)}${site}`,
+    });
 
     if (kind === 'crash') return void process.crash();
     process.pausedUntilMs = world.nowMs + limits.leaseStallMs;

@@ -1,5 +1,5 @@
-import { type Caller, isSuccess, type Situation, type Step } from '../calls/call.ts';
-import { fieldsOf, leavesOf } from '../calls/values.ts';
+import { type Caller, type CallSourceContext, type ExecutedCall, isSuccessReply } from '../calls/call.ts';
+import { fieldNamesInPath, jsonLeavesOf } from '../calls/values.ts';
 import type { ScenarioSettings } from '../scenario.ts';
 
 const sessionField =
@@ -15,8 +15,8 @@ const tokenLengthMin = 8;
 const strangers: readonly Caller[] = [{ name: 'ada' }, { name: 'bob' }, { name: 'cleo' }];
 
 /** The callers that calls can be made as, the newest last. */
-export function callersOf(
-  { history, given }: Pick<Situation, 'history' | 'given'>,
+export function availableCallersOf(
+  { history, given }: Pick<CallSourceContext, 'history' | 'given'>,
   users: ScenarioSettings['users'] = [],
 ): readonly Caller[] {
   const prepared: readonly Partial<Caller>[] = Object(given).callers ?? [];
@@ -26,27 +26,27 @@ export function callersOf(
   ];
 
   const sessions = history
-    .filter(({ reply }) => isSuccess(reply))
+    .filter(({ reply }) => isSuccessReply(reply))
     .flatMap((step, index) => sessionOf(step, index) ?? []);
   const hasSignedIn = sessions.some(({ name }) => !strangers.some((stranger) => stranger.name === name));
   return [...(known.length > 0 || hasSignedIn ? known : strangers), ...sessions];
 }
 
 /** The caller that a response has signed in, if it carries a token or sets a cookie. */
-function sessionOf({ call, reply }: Step, index: number): Caller | undefined {
+function sessionOf({ call, reply }: ExecutedCall, index: number): Caller | undefined {
   const { name: operation } = call.operation;
-  const texts = leavesOf(reply.body).filter(
+  const texts = jsonLeavesOf(reply.body).filter(
     ({ value }) => typeof value === 'string' && value.length >= tokenLengthMin,
   );
-  const named = texts.find((leaf) => sessionField.test(fieldsOf(leaf).at(-1) ?? ''));
-  const bare = texts.find((leaf) => /^(key|secret|)$/.test(fieldsOf(leaf).join()));
+  const named = texts.find((leaf) => sessionField.test(fieldNamesInPath(leaf).at(-1) ?? ''));
+  const bare = texts.find((leaf) => /^(key|secret|)$/.test(fieldNamesInPath(leaf).join()));
   const found = named ?? (issuing.test(operation) ? bare : undefined);
   const isForSession = call.caller === undefined || !otherPurpose.test(operation.split('.').at(-1) ?? '');
   const token = isForSession ? (found?.value as string | undefined) : undefined;
   if (token === undefined && reply.cookies === undefined) return undefined;
 
-  const login = leavesOf(call.input).find((leaf) =>
-    /^(email|user_?name|login|name)$/i.test(fieldsOf(leaf).at(-1) ?? ''),
+  const login = jsonLeavesOf(call.input).find((leaf) =>
+    /^(email|user_?name|login|name)$/i.test(fieldNamesInPath(leaf).at(-1) ?? ''),
   );
   const { caller } = call;
   return {

@@ -1,16 +1,16 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { type DescribedOperation, isSuccess, type Situation } from '../calls/call.ts';
-import { fieldsOf, leavesOf, wordsOf } from '../calls/values.ts';
+import { type CallSourceContext, type DescribedOperation, isSuccessReply } from '../calls/call.ts';
+import { fieldNamesInPath, jsonLeavesOf, splitIntoSingularWords } from '../calls/values.ts';
 import { eventIdField, isWebhook } from '../calls/webhooks.ts';
-import { matchesPattern, rangeOf } from './scalars.ts';
-import type { Field } from './schema-values.ts';
+import { matchesPattern, numericRangeOf } from './scalars.ts';
+import type { GeneratedField } from './schema-values.ts';
 
 const rowsPerTableMax = 8;
 const factsPerValueMax = 60;
 const newEventChance = 0.7;
 
 /** A value that an earlier call had or returned, or that a row holds. */
-export interface Fact {
+export interface KnownValue {
   readonly value: string | number;
   /** The words of its field's name. */
   readonly name: readonly string[];
@@ -30,29 +30,35 @@ const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|ot
 const loginField = /^(email|username|login|password|name)$/;
 const isParameter = (segment: string): boolean => /^[:{]/.test(segment);
 
-const wasIssued = ({ origin }: Fact): boolean => origin === 'response' || origin === 'outside';
+const wasIssued = ({ origin }: KnownValue): boolean => origin === 'response' || origin === 'outside';
 
-export const isSignIn = ({ name, path }: DescribedOperation): boolean =>
+export const isSignInOperation = ({ name, path }: DescribedOperation): boolean =>
   /(sign|log).?in|session|authenticate|token/i.test(`${name.split('.').at(-1)} ${path}`);
 
-export function factsOf({
+export function collectKnownValues({
   history,
   tables,
   given,
-}: Pick<Situation, 'history' | 'tables' | 'given'>): Fact[] {
-  const facts: Fact[] = [];
+}: Pick<CallSourceContext, 'history' | 'tables' | 'given'>): KnownValue[] {
+  const facts: KnownValue[] = [];
   const add = (
     data: unknown,
     about: string,
-    rest: Pick<Fact, 'origin' | 'age' | 'inputOf'>,
+    rest: Pick<KnownValue, 'origin' | 'age' | 'inputOf'>,
     together = new Set(),
   ): void => {
-    for (const leaf of leavesOf(data).slice(0, factsPerValueMax)) {
+    for (const leaf of jsonLeavesOf(data).slice(0, factsPerValueMax)) {
       const { value } = leaf;
       if (typeof value !== 'string' && typeof value !== 'number') continue;
-      const [name = rest.origin === 'response' ? 'id' : '', parent = ''] = fieldsOf(leaf).reverse();
+      const [name = rest.origin === 'response' ? 'id' : '', parent = ''] = fieldNamesInPath(leaf).reverse();
       together.add(value);
-      facts.push({ ...rest, value, together, name: wordsOf(name), subject: wordsOf(`${about} ${parent}`) });
+      facts.push({
+        ...rest,
+        value,
+        together,
+        name: splitIntoSingularWords(name),
+        subject: splitIntoSingularWords(`${about} ${parent}`),
+      });
     }
   };
 
@@ -60,10 +66,10 @@ export function factsOf({
   for (const [table, rows] of Object.entries(tables)) {
     const newest = rows.slice(-rowsPerTableMax).reverse();
     for (const [age, row] of newest.entries())
-      add(row, wordsOf(table).at(-1) ?? '', { origin: 'row', age });
+      add(row, splitIntoSingularWords(table).at(-1) ?? '', { origin: 'row', age });
   }
 
-  const succeeded = history.filter(({ reply }) => isSuccess(reply));
+  const succeeded = history.filter(({ reply }) => isSuccessReply(reply));
   for (const steps of Map.groupBy(succeeded, ({ call }) => call.operation).values()) {
     for (const [age, { call, reply, written }] of steps.reverse().entries()) {
       const { name, path } = call.operation as Partial<DescribedOperation>;
@@ -83,22 +89,22 @@ export function factsOf({
 }
 
 /** Chooses known values for the fields of one input, so that they are consistent with each other. */
-export class FactChooser {
-  readonly #facts: readonly Fact[];
+export class KnownValueChooser {
+  readonly #facts: readonly KnownValue[];
   readonly #operation: DescribedOperation;
   readonly #random: Prng;
-  readonly #chosen: Fact[] = [];
+  readonly #chosen: KnownValue[] = [];
 
-  constructor(facts: readonly Fact[], operation: DescribedOperation, random: Prng) {
+  constructor(facts: readonly KnownValue[], operation: DescribedOperation, random: Prng) {
     this.#facts = facts;
     this.#operation = operation;
     this.#random = random;
   }
 
   /** Returns undefined if the field should get a new value. */
-  choose(field: Field): unknown {
+  choose(field: GeneratedField): unknown {
     const key = field.path.at(-1) ?? '';
-    const name = wordsOf(key);
+    const name = splitIntoSingularWords(key);
     const segments = this.#operation.path.split('/');
     const position = segments.findIndex((segment) => segment === `:${key}` || segment === `{${key}}`);
     const isInPath = position > 0;
@@ -111,12 +117,12 @@ export class FactChooser {
     const isTopLevel = field.path.filter((part) => part !== 'body').length === 1;
     if (isFromProvider && isTopLevel && eventIdField.test(key) && this.#random.chance(newEventChance))
       return undefined;
-    const floorOf = ({ origin, name: words }: Fact): number =>
+    const floorOf = ({ origin, name: words }: KnownValue): number =>
       isFromProvider && isReference && origin === 'outside' && identifier.test(words.at(-1) ?? '') ? 4 : 0;
 
     const own = name.filter((word) => !identifier.test(word) && !party.test(word));
     const context = isInPath ? segments[position - 1] : own.length === 0 && this.#operation.path;
-    const subject = [...own, ...wordsOf(context || '')];
+    const subject = [...own, ...splitIntoSingularWords(context || '')];
     const scored = this.#facts
       .map((fact) => ({
         fact,
@@ -133,7 +139,7 @@ export class FactChooser {
   }
 
   /** Prefers recent values, so that calls contend for the same rows, and values that occurred together. */
-  #preference({ value, age, together, origin, name }: Fact, isReference: boolean): number {
+  #preference({ value, age, together, origin, name }: KnownValue, isReference: boolean): number {
     const others = this.#chosen.filter((other) => other.value !== value);
     const isRelated = others.some((other) => typeof other.value === 'string' && together.has(other.value));
     const isTaken = others.length < this.#chosen.length && isReference;
@@ -154,16 +160,17 @@ export class FactChooser {
    * Whether this operation is a sign-in that has already used the value. Signing in a different user adds
    * more coverage.
    */
-  #hasSignedIn(value: Fact['value']): boolean {
+  #hasSignedIn(value: KnownValue['value']): boolean {
     const { name } = this.#operation;
     return (
-      isSignIn(this.#operation) && this.#facts.some((fact) => fact.inputOf === name && fact.value === value)
+      isSignInOperation(this.#operation) &&
+      this.#facts.some((fact) => fact.inputOf === name && fact.value === value)
     );
   }
 
-  #reuseChance(fact: Fact, name: readonly string[], isReference: boolean, isInPath: boolean): number {
+  #reuseChance(fact: KnownValue, name: readonly string[], isReference: boolean, isInPath: boolean): number {
     if (fact.origin === 'setup' || name.includes('version')) return 0.85;
-    if (loginField.test(name.at(-1) ?? '') && isSignIn(this.#operation)) return 0.9;
+    if (loginField.test(name.at(-1) ?? '') && isSignInOperation(this.#operation)) return 0.9;
     if (!isReference) return 0.5;
 
     // An id that the service did not issue may be the caller's choice, such as that of a new order.
@@ -175,7 +182,7 @@ export class FactChooser {
 
 /** Scores how well a known value fits a field. Zero rules it out. */
 function relevance(
-  fact: Fact,
+  fact: KnownValue,
   name: readonly string[],
   subject: readonly string[],
   isReference: boolean,
@@ -194,9 +201,9 @@ function relevance(
   return name.length === 0 || (party.test(name.join()) && loginField.test(last)) ? 1.5 : 0;
 }
 
-function fits(value: string | number, { type, schema }: Field, isReference: boolean): boolean {
+function fits(value: string | number, { type, schema }: GeneratedField, isReference: boolean): boolean {
   if (type !== 'string') {
-    const { min, max } = rangeOf(schema);
+    const { min, max } = numericRangeOf(schema);
     const isNumeric = typeof value === 'number' || (isReference && /^\d{1,15}$/.test(value));
     return isNumeric && Number(value) >= min && Number(value) <= max;
   }

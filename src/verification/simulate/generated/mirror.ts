@@ -1,5 +1,5 @@
-import { type Call, type Caller, isSuccess, type Step } from '../calls/call.ts';
-import { fieldsOf, leavesOf, mapLeaves } from '../calls/values.ts';
+import { type Caller, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
+import { fieldNamesInPath, jsonLeavesOf, mapLeaves } from '../calls/values.ts';
 
 const referenceField = /(^id|Id|_id|^from|^to|^source|^target)$/;
 
@@ -7,22 +7,22 @@ const referenceField = /(^id|Id|_id|^from|^to|^source|^target)$/;
  * Returns a call with the roles in it exchanged: Bob invites Ada where Ada invited Bob, or B moves into A
  * where A moved into B. Two such calls write different rows, and each may pass a check that the other breaks.
  */
-export function mirrorOf(
-  call: Call,
+export function withRolesSwapped(
+  call: SimulatedCall,
   callers: readonly Caller[],
-  history: readonly Step[],
-): Call | undefined {
+  history: readonly ExecutedCall[],
+): SimulatedCall | undefined {
   return withCallerExchanged(call, callers, history) ?? withReferencesExchanged(call);
 }
 
 function withCallerExchanged(
-  call: Call,
+  call: SimulatedCall,
   callers: readonly Caller[],
-  history: readonly Step[],
-): Call | undefined {
+  history: readonly ExecutedCall[],
+): SimulatedCall | undefined {
   if (call.caller === undefined) return undefined;
   const own = identifiersOf(call.caller, history);
-  const values = new Set(leavesOf(call.input).map(({ value }) => value));
+  const values = new Set(jsonLeavesOf(call.input).map(({ value }) => value));
 
   for (const caller of callers.toReversed()) {
     for (const [place, theirs] of identifiersOf(caller, history)) {
@@ -35,20 +35,20 @@ function withCallerExchanged(
 }
 
 /** The values that stand for a user, by the place where each was seen. */
-function identifiersOf({ name, user }: Caller, history: readonly Step[]): Map<string, unknown> {
+function identifiersOf({ name, user }: Caller, history: readonly ExecutedCall[]): Map<string, unknown> {
   const entries = history.filter(
     ({ call, reply }) =>
-      isSuccess(reply) && !call.caller && leavesOf(call.input).some(({ value }) => value === name),
+      isSuccessReply(reply) && !call.caller && jsonLeavesOf(call.input).some(({ value }) => value === name),
   );
   const returned = entries.flatMap(({ call, reply }) =>
-    leavesOf(reply.body).map(({ path, value }) => [`${call.operation.name} ${path}`, value] as const),
+    jsonLeavesOf(reply.body).map(({ path, value }) => [`${call.operation.name} ${path}`, value] as const),
   );
   return new Map([['name', user?.id ?? name], ...returned]);
 }
 
-function withReferencesExchanged(call: Call): Call | undefined {
-  const references = leavesOf(call.input).filter((leaf) =>
-    referenceField.test(fieldsOf(leaf).at(-1) ?? ''),
+function withReferencesExchanged(call: SimulatedCall): SimulatedCall | undefined {
+  const references = jsonLeavesOf(call.input).filter((leaf) =>
+    referenceField.test(fieldNamesInPath(leaf).at(-1) ?? ''),
   );
   const [one, other] = references.slice(-2).map(({ value }) => value);
   if (one === other || typeof one !== typeof other) return undefined;

@@ -1,7 +1,7 @@
 import { sample, stringMatching } from 'fast-check';
 import type { JsonSchema } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { wordsOf } from '../calls/values.ts';
+import { splitIntoSingularWords } from '../calls/values.ts';
 
 export const pick = <T>(random: Prng, choices: readonly T[]): T =>
   choices[Math.floor(random.fraction() * choices.length)] as T;
@@ -92,9 +92,9 @@ function patternOf(source: unknown): RegExp | undefined {
 }
 
 /** A text for the field `name`. Where the schema has no format, the name suggests one. */
-export function textFor(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): string {
+export function generateText(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): string {
   const { minLength = 0, maxLength } = schema as Record<string, number>;
-  const words = wordsOf(name);
+  const words = splitIntoSingularWords(name);
   const formatted = ordinaryText(schema.format, words, random) ?? ordinaryText(words.at(-1), words, random);
   let text = formatted ?? `${pick(random, things)}${random.below(1_000)}`;
 
@@ -121,7 +121,7 @@ export function textFor(schema: JsonSchema, name: string, random: Prng, isAwkwar
  * Returns the range that a schema states, ignoring the bounds of a machine integer, which say nothing about
  * the application.
  */
-export function rangeOf(schema: JsonSchema): { readonly min: number; readonly max: number } {
+export function numericRangeOf(schema: JsonSchema): { readonly min: number; readonly max: number } {
   const step = Number(schema.multipleOf ?? (schema.type === 'number' ? 0.01 : 1));
   const bound = (name: string): number | undefined => {
     const value = schema[name];
@@ -134,11 +134,11 @@ export function rangeOf(schema: JsonSchema): { readonly min: number; readonly ma
 }
 
 /** Generates a number from a few small values, so that stocks, balances and quotas run out. */
-export function numberFor(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): number {
-  const { min, max } = rangeOf(schema);
+export function generateNumber(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): number {
+  const { min, max } = numericRangeOf(schema);
   if (isAwkward) return pick(random, [min, max, Math.min(max, Math.max(min, 0))].filter(Number.isFinite));
 
-  const words = wordsOf(name);
+  const words = splitIntoSingularWords(name);
   const isInstant = max === Infinity && words.some((word) => word === 'at' || word === 'timestamp');
   if (isInstant && words.includes('ms')) return instantMs(words, random);
 

@@ -1,49 +1,49 @@
 import {
-  type Call,
+  type CallReply,
   type CallSource,
   type DescribedOperation,
-  isSuccess,
-  outcomeOf,
-  type Reply,
-  type Step,
+  type ExecutedCall,
+  isSuccessReply,
+  replyOutcomeOf,
+  type SimulatedCall,
 } from '../calls/call.ts';
 import { describeCall } from '../report/describe.ts';
-import { currentRun, type Run } from '../run.ts';
+import { currentRun, type SimulationRun } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
 import { pick } from './scalars.ts';
-import { GeneratedCalls } from './source.ts';
+import { GeneratedCallSource } from './source.ts';
 
 const clients = 3;
 const callsPerClient = 5;
 const unauthenticated = 401;
 
 /** Whether a problem was accepted, so that no seed should fail for it. */
-export type IsKnown = (check: 'error' | 'background', subject: string) => boolean;
+export type IsAcceptedProblem = (check: 'error' | 'background', subject: string) => boolean;
 
 /**
  * The default workload of random seeds, for a simulation without a scenario. It fails on a server error that
  * no injected fault explains.
  */
-export function generatedWorkload(source: CallSource, isKnown: IsKnown): Scenario['workload'] {
+export function generatedWorkload(source: CallSource, isKnown: IsAcceptedProblem): Scenario['workload'] {
   return async ({ random, sleep, given }) => {
     const run = currentRun();
-    const history: Step[] = [];
+    const history: ExecutedCall[] = [];
     const hasSucceeded = (name: string): boolean =>
-      history.some(({ call, reply }) => call.operation.name === name && isSuccess(reply));
+      history.some(({ call, reply }) => call.operation.name === name && isSuccessReply(reply));
     const walk = run.world.universe.seed - 1;
     const situation = { walk, history, tables: {}, given, random, hasSucceeded };
     run.outcomes.isRecording = false;
 
-    const send = async (call: Call): Promise<void> => {
+    const send = async (call: SimulatedCall): Promise<void> => {
       const { name } = call.operation;
       const reply = await run.send(call);
       history.push({ call, reply, written: {} });
-      run.outcomes.count(name, outcomeOf(reply));
+      run.outcomes.count(name, replyOutcomeOf(reply));
       if (isUnexplained(reply, run) && !source.toleratesServerErrors && !isKnown('error', name))
         throw new Error(`${describeCall(call)} responded with ${reply.status}: ${reply.body}`);
     };
 
-    if (!(source instanceof GeneratedCalls)) {
+    if (!(source instanceof GeneratedCallSource)) {
       for (let [call] = await source.propose(situation); call; [call] = await source.propose(situation))
         await send(call);
       return;
@@ -76,7 +76,7 @@ export function generatedWorkload(source: CallSource, isKnown: IsKnown): Scenari
  * Whether no injected fault explains a server error. A fault explains a 503 or a 504, but a 500 only if a
  * handler passes on the failure of an outside API.
  */
-function isUnexplained({ status, reason }: Reply, { world, externals }: Run): boolean {
+function isUnexplained({ status, reason }: CallReply, { world, externals }: SimulationRun): boolean {
   if (status < 500) return false;
   if (world.faults.length === 0) return true;
   const hasCalledOutside = [...externals.keys()].some((origin) =>
@@ -100,7 +100,7 @@ export function tolerantWorkload(workload: Scenario['workload']): Scenario['work
 }
 
 /** The default invariant: all jobs, events and transactions finish. */
-export function backgroundEnds(isKnown: IsKnown): () => Promise<void> {
+export function backgroundWorkInvariant(isKnown: IsAcceptedProblem): () => Promise<void> {
   return async () => {
     const problem = (await currentRun().unfinished()).find((text) => !isKnown('background', text));
     if (problem !== undefined) throw new Error(problem);

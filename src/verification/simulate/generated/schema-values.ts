@@ -1,32 +1,33 @@
-import { choicesOf, type JsonSchema } from '../../../application/api/schemas/index.ts';
+import { type JsonSchema, schemaAlternativesOf } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { isRecord } from '../calls/values.ts';
-import { numberFor, pick, textFor } from './scalars.ts';
+import { generateNumber, generateText, pick } from './scalars.ts';
 
 const depthMax = 5;
 
 /** A scalar that is about to be generated. */
-export interface Field {
+export interface GeneratedField {
   /** The names of the properties that lead to it. */
   readonly path: readonly string[];
   readonly type: string;
   readonly schema: JsonSchema;
 }
 
-export interface ValueOptions {
+export interface GenerateValueOptions {
   readonly random: Prng;
   /** Prefers the schema's boundary values and edge-case strings to ordinary values. */
   readonly isAwkward?: boolean | undefined;
   /** Returns a value to use for a field, such as a known id, or undefined to have one generated. */
-  known?(field: Field): unknown;
+  known?(field: GeneratedField): unknown;
 }
 
 /** Generates a value that a JSON Schema is likely to accept. */
-export function valueFor(root: JsonSchema, options: ValueOptions): unknown {
+export function generateValue(root: JsonSchema, options: GenerateValueOptions): unknown {
   const { random, isAwkward = false } = options;
 
   const generate = (given: JsonSchema, path: readonly string[], depth: number): unknown => {
-    const schema = preferNonNull(choicesOf(given, root), ({ type }) => type === 'null', random) ?? {};
+    const schema =
+      preferNonNull(schemaAlternativesOf(given, root), ({ type }) => type === 'null', random) ?? {};
     if ('const' in schema) return schema.const;
     if (schema.enum !== undefined) return pick(random, schema.enum);
 
@@ -39,8 +40,8 @@ export function valueFor(root: JsonSchema, options: ValueOptions): unknown {
 
     const examples = [...examplesOf(given), ...examplesOf(schema)];
     if (examples.length > 0 && !isAwkward && random.chance(0.6)) return pick(random, examples);
-    if (isText) return textFor(schema, path.at(-1) ?? '', random, isAwkward);
-    if (isNumber) return numberFor(schema, path.at(-1) ?? '', random, isAwkward);
+    if (isText) return generateText(schema, path.at(-1) ?? '', random, isAwkward);
+    if (isNumber) return generateNumber(schema, path.at(-1) ?? '', random, isAwkward);
     if (type === 'boolean') return random.chance(0.5);
     if (depth > 2 * depthMax) return null;
     if (type === 'object') return object(schema, path, depth);
@@ -74,8 +75,8 @@ export function valueFor(root: JsonSchema, options: ValueOptions): unknown {
 }
 
 /** Returns the copies of a value that have another choice in one field that is an enum or a boolean. */
-export function otherChoicesOf(root: JsonSchema, value: unknown, given: JsonSchema = root): unknown[] {
-  return choicesOf(given, root).flatMap((schema) => {
+export function enumVariantsOf(root: JsonSchema, value: unknown, given: JsonSchema = root): unknown[] {
+  return schemaAlternativesOf(given, root).flatMap((schema) => {
     if (!isRecord(value)) {
       const choices: readonly unknown[] = schema.enum ?? (schema.type === 'boolean' ? [true, false] : []);
       return choices.filter((choice) => choice !== value);
@@ -83,7 +84,7 @@ export function otherChoicesOf(root: JsonSchema, value: unknown, given: JsonSche
 
     const present = Object.entries(schema.properties ?? {}).filter(([name]) => name in value);
     return present.flatMap(([name, field]) =>
-      otherChoicesOf(root, value[name], field).map((choice) => ({ ...value, [name]: choice })),
+      enumVariantsOf(root, value[name], field).map((choice) => ({ ...value, [name]: choice })),
     );
   });
 }

@@ -1,11 +1,17 @@
-import type { Call, Caller, CallSource, DescribedOperation, Situation } from '../calls/call.ts';
-import { isRecord, jsonOf, leavesOf, mapLeaves } from '../calls/values.ts';
+import type {
+  Caller,
+  CallSource,
+  CallSourceContext,
+  DescribedOperation,
+  SimulatedCall,
+} from '../calls/call.ts';
+import { isRecord, jsonLeavesOf, mapLeaves, stringifyLeniently } from '../calls/values.ts';
 import type { ScenarioSettings } from '../scenario.ts';
-import { callersOf } from './callers.ts';
-import { type Fact, FactChooser, factsOf, isSignIn } from './facts.ts';
-import { mirrorOf } from './mirror.ts';
+import { availableCallersOf } from './callers.ts';
+import { collectKnownValues, isSignInOperation, type KnownValue, KnownValueChooser } from './facts.ts';
+import { withRolesSwapped } from './mirror.ts';
 import { pick } from './scalars.ts';
-import { type Field, otherChoicesOf, valueFor } from './schema-values.ts';
+import { enumVariantsOf, type GeneratedField, generateValue } from './schema-values.ts';
 
 const attemptsMax = 20;
 /** Once an operation has succeeded, it gets this many edge-case inputs per step, and this many in total. */
@@ -18,10 +24,10 @@ const choicesPerStep = 3;
 /** Where there are public operations, one walk in this many calls the internal ones. */
 const internalWalkPeriod = 3;
 
-type Knowledge = Pick<Situation, 'history' | 'tables' | 'given' | 'random'>;
+type Knowledge = Pick<CallSourceContext, 'history' | 'tables' | 'given' | 'random'>;
 
 /** Generates calls from JSON Schemas, with the ids and the credentials that earlier calls returned. */
-export class GeneratedCalls implements CallSource {
+export class GeneratedCallSource implements CallSource {
   readonly isScript = false;
   readonly operations: readonly DescribedOperation[];
   readonly toleratesServerErrors: boolean;
@@ -40,10 +46,10 @@ export class GeneratedCalls implements CallSource {
     this.#users = users;
   }
 
-  async propose(situation: Situation): Promise<Call[]> {
-    const facts = factsOf(situation);
+  async propose(situation: CallSourceContext): Promise<SimulatedCall[]> {
+    const facts = collectKnownValues(situation);
     const mustSignIn = this.#mustSignIn(situation);
-    const calls: (Call | undefined)[] = [];
+    const calls: (SimulatedCall | undefined)[] = [];
 
     for (const operation of this.operationsOf(situation.walk)) {
       const first = await this.generate(operation, situation, false, facts);
@@ -56,7 +62,8 @@ export class GeneratedCalls implements CallSource {
     }
 
     const made = calls.filter((call) => call !== undefined);
-    const keyOf = (call: Call): string => jsonOf({ ...call, operation: call.operation.name });
+    const keyOf = (call: SimulatedCall): string =>
+      stringifyLeniently({ ...call, operation: call.operation.name });
     return [...new Map(made.map((call) => [keyOf(call), call])).values()];
   }
 
@@ -65,30 +72,30 @@ export class GeneratedCalls implements CallSource {
    * gateway.
    */
   hasCredentials(knowledge: Knowledge): boolean {
-    const callers = callersOf(knowledge, this.#users);
+    const callers = availableCallersOf(knowledge, this.#users);
     return callers.some(({ token, cookies, headers, user }) => token || cookies || headers || user);
   }
 
-  #mustSignIn(situation: Situation): boolean {
+  #mustSignIn(situation: CallSourceContext): boolean {
     const guarded = this.operations.filter(({ auth }) => auth === 'required');
     return !this.hasCredentials(situation) && !guarded.some(({ name }) => situation.hasSucceeded(name));
   }
 
   /** The calls of an operation besides `first`: those that compete with it, and those with other inputs. */
   async #furtherCalls(
-    first: Call | undefined,
+    first: SimulatedCall | undefined,
     operation: DescribedOperation,
-    situation: Situation,
-    facts: readonly Fact[],
-  ): Promise<(Call | undefined)[]> {
+    situation: CallSourceContext,
+    facts: readonly KnownValue[],
+  ): Promise<(SimulatedCall | undefined)[]> {
     const { random, history } = situation;
-    const calls: (Call | undefined)[] = this.#asRivals(first, situation);
+    const calls: (SimulatedCall | undefined)[] = this.#asRivals(first, situation);
 
     const isVaried = operation.method !== 'GET' || random.chance(variedReadChance);
     if (isVaried) calls.push(await this.#vary(first, operation, situation, facts));
 
     if (first !== undefined && operation.method !== 'GET') {
-      const mirror = mirrorOf(first, callersOf(situation, this.#users), history);
+      const mirror = withRolesSwapped(first, availableCallersOf(situation, this.#users), history);
       if (mirror !== undefined && (await operation.accepts?.(mirror.input)) !== false) calls.push(mirror);
       calls.push(...(await withOtherChoices(first, operation, random)));
     }
@@ -113,9 +120,11 @@ export class GeneratedCalls implements CallSource {
    * Returns copies of the call made by other users. Two of them may compete for something that the original
    * caller offers.
    */
-  #asRivals(call: Call | undefined, knowledge: Knowledge): Call[] {
+  #asRivals(call: SimulatedCall | undefined, knowledge: Knowledge): SimulatedCall[] {
     if (call?.caller === undefined) return [];
-    const latest = new Map(callersOf(knowledge, this.#users).map((caller) => [caller.name, caller]));
+    const latest = new Map(
+      availableCallersOf(knowledge, this.#users).map((caller) => [caller.name, caller]),
+    );
     latest.delete(call.caller.name);
 
     // Users who have not yet called this operation come first, because it may be allowed only once per user.
@@ -149,37 +158,41 @@ export class GeneratedCalls implements CallSource {
     operation: DescribedOperation,
     knowledge: Knowledge,
     isAwkward: boolean,
-    facts: readonly Fact[] = factsOf(knowledge),
-  ): Promise<Call | undefined> {
+    facts: readonly KnownValue[] = collectKnownValues(knowledge),
+  ): Promise<SimulatedCall | undefined> {
     const { random } = knowledge;
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      const chooser = new FactChooser(attempt < attemptsMax / 2 ? facts : [], operation, random);
-      const known = (field: Field): unknown => chooser.choose(field);
-      const input = operation.input && valueFor(operation.input, { random, isAwkward, known });
+      const chooser = new KnownValueChooser(attempt < attemptsMax / 2 ? facts : [], operation, random);
+      const known = (field: GeneratedField): unknown => chooser.choose(field);
+      const input = operation.input && generateValue(operation.input, { random, isAwkward, known });
       confirmPassword(input);
       if ((await operation.accepts?.(input)) === false) continue;
 
-      const knownHeader = (field: Field): unknown =>
+      const knownHeader = (field: GeneratedField): unknown =>
         /idempot/i.test(field.path.join()) ? undefined : known(field);
-      const values = operation.headers && valueFor(operation.headers, { random, known: knownHeader });
-      const headers = values ? (mapLeaves(values, String) as Call['headers']) : undefined;
+      const values = operation.headers && generateValue(operation.headers, { random, known: knownHeader });
+      const headers = values ? (mapLeaves(values, String) as SimulatedCall['headers']) : undefined;
       return { operation, input, headers, caller: this.#callerFor(operation, input, knowledge) };
     }
     return undefined;
   }
 
   /** Returns copies of a call that each have an edge-case value in one field. */
-  async #probes(call: Call, operation: DescribedOperation, knowledge: Knowledge): Promise<Call[]> {
+  async #probes(
+    call: SimulatedCall,
+    operation: DescribedOperation,
+    knowledge: Knowledge,
+  ): Promise<SimulatedCall[]> {
     const count = this.#probeCounts.get(operation.name) ?? 0;
     if (count >= probesMax || operation.input === undefined) return [];
     this.#probeCounts.set(operation.name, count + probesPerStep);
 
     const { random } = knowledge;
-    const probes: Call[] = [];
+    const probes: SimulatedCall[] = [];
     for (let index = 0; index < probesPerStep; index++) {
       const input = mix(
         call.input,
-        valueFor(operation.input, { random, isAwkward: true }),
+        generateValue(operation.input, { random, isAwkward: true }),
         operation,
         random,
       );
@@ -190,11 +203,11 @@ export class GeneratedCalls implements CallSource {
 
   /** Returns a call that differs in one field, and so competes for the same rows. */
   async #vary(
-    call: Call | undefined,
+    call: SimulatedCall | undefined,
     operation: DescribedOperation,
     knowledge: Knowledge,
-    facts: readonly Fact[],
-  ): Promise<Call | undefined> {
+    facts: readonly KnownValue[],
+  ): Promise<SimulatedCall | undefined> {
     const { random } = knowledge;
     const other =
       call && (await this.generate(operation, knowledge, false, random.chance(0.6) ? facts : []));
@@ -210,22 +223,22 @@ export class GeneratedCalls implements CallSource {
    */
   #callerFor(operation: DescribedOperation, input: unknown, knowledge: Knowledge): Caller | undefined {
     const { history, random } = knowledge;
-    const callers = callersOf(knowledge, this.#users);
+    const callers = availableCallersOf(knowledge, this.#users);
     if (operation.auth === 'none') {
       // A browser sends its cookies whether or not an operation declares that it needs them.
       const visitor = callers.findLast(
         ({ cookies = {}, headers }) => headers || Object.keys(cookies).length > 0,
       );
-      const hasPassword = /password/i.test(jsonOf(input));
-      return isSignIn(operation) || hasPassword || random.chance(0.2) ? undefined : visitor;
+      const hasPassword = /password/i.test(stringifyLeniently(input));
+      return isSignInOperation(operation) || hasPassword || random.chance(0.2) ? undefined : visitor;
     }
     if (operation.auth === 'optional' && random.chance(0.2)) return undefined;
     if (random.chance(0.3)) return pick(random, callers);
 
-    const values = new Set(leavesOf(input).map(({ value }) => value));
+    const values = new Set(jsonLeavesOf(input).map(({ value }) => value));
     const signed = history.filter(({ call }) => call.caller !== undefined);
     const creation = signed.find(({ reply }) =>
-      leavesOf(reply.body).some(({ value }) => values.has(value)),
+      jsonLeavesOf(reply.body).some(({ value }) => values.has(value)),
     );
     const owner = (creation ?? signed.at(-1))?.call.caller;
     return callers.findLast(({ name }) => name === owner?.name) ?? callers.at(-1);
@@ -234,13 +247,13 @@ export class GeneratedCalls implements CallSource {
 
 /** Returns copies of a call with other choices, each of which may take another path through its handler. */
 async function withOtherChoices(
-  call: Call,
+  call: SimulatedCall,
   operation: DescribedOperation,
-  random: Situation['random'],
-): Promise<Call[]> {
+  random: CallSourceContext['random'],
+): Promise<SimulatedCall[]> {
   if (operation.input === undefined) return [];
-  const inputs = otherChoicesOf(operation.input, call.input);
-  const calls: Call[] = [];
+  const inputs = enumVariantsOf(operation.input, call.input);
+  const calls: SimulatedCall[] = [];
 
   while (inputs.length > 0 && calls.length < choicesPerStep) {
     const [input] = inputs.splice(random.below(inputs.length), 1);
@@ -265,10 +278,12 @@ function mix(
   own: unknown,
   theirs: unknown,
   operation: DescribedOperation,
-  random: Situation['random'],
+  random: CallSourceContext['random'],
 ): unknown {
   if (!isRecord(own) || !isRecord(theirs)) return theirs;
-  const differing = Object.keys(theirs).filter((key) => jsonOf(own[key]) !== jsonOf(theirs[key]));
+  const differing = Object.keys(theirs).filter(
+    (key) => stringifyLeniently(own[key]) !== stringifyLeniently(theirs[key]),
+  );
   const free = differing.filter((key) => !operation.path.includes(`:${key}`));
   const key = pick(random, free.length > 0 ? free : differing);
   return key === undefined ? own : { ...own, [key]: mix(own[key], theirs[key], operation, random) };

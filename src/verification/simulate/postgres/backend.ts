@@ -1,14 +1,14 @@
 import type { Socket } from 'node:net';
-import { LeftSimulation } from '../../virtual-node/index.ts';
+import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import {
   errorField,
-  fromServer,
-  type Message,
   MessageReader,
   messageHeaderLength,
   messageTypeOf,
+  type PostgresMessage,
   query,
+  serverMessageTypes,
   type TransactionStatus,
   transactionStatus,
 } from './wire.ts';
@@ -29,9 +29,9 @@ export class BackendConnection {
   status: TransactionStatus = transactionStatus.idle;
   readonly #socket: Socket;
   readonly #reader = new MessageReader();
-  readonly #waiting: PromiseWithResolvers<Message[]>[] = [];
-  readonly #notifications: Message[] = [];
-  #received: Message[] = [];
+  readonly #waiting: PromiseWithResolvers<PostgresMessage[]>[] = [];
+  readonly #notifications: PostgresMessage[] = [];
+  #received: PostgresMessage[] = [];
   #failure: Error | undefined;
 
   constructor(socket: Socket, pid: number, database: string) {
@@ -45,7 +45,7 @@ export class BackendConnection {
     this.#socket.setTimeout(limits.statementRealMsMax).on('timeout', () => {
       if (this.#waiting.length === 0) return;
 
-      this.#failure = new LeftSimulation(
+      this.#failure = new SimulationEscapeError(
         'ran a statement that keeps waiting inside PostgreSQL',
         'avoid DEFERRABLE transactions, and do not reset lock_timeout',
       );
@@ -53,7 +53,7 @@ export class BackendConnection {
     });
 
     this.#socket.on('close', () => {
-      this.#failure ??= new LeftSimulation(
+      this.#failure ??= new SimulationEscapeError(
         'lost its connection to PostgreSQL',
         'check the server and run it again',
       );
@@ -62,10 +62,10 @@ export class BackendConnection {
   }
 
   /** Sends messages that end in one Sync or Query, and resolves to the response up to ReadyForQuery. */
-  send(messages: readonly Message[]): Promise<Message[]> {
+  send(messages: readonly PostgresMessage[]): Promise<PostgresMessage[]> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
 
-    const waiting = Promise.withResolvers<Message[]>();
+    const waiting = Promise.withResolvers<PostgresMessage[]>();
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();
       process.nextTick(() => this.#socket.uncork());
@@ -80,7 +80,7 @@ export class BackendConnection {
   async command(sql: string): Promise<void> {
     const problem = errorField(await this.send([query(sql)]), 'text');
     if (problem !== undefined)
-      throw new LeftSimulation(
+      throw new SimulationEscapeError(
         `made "${sql.slice(0, 40)}" fail (${problem})`,
         "check the connection's settings",
       );
@@ -97,7 +97,7 @@ export class BackendConnection {
   }
 
   /** The server sends the notifications of all earlier commits before it responds to a query. */
-  async takeNotifications(): Promise<Message[]> {
+  async takeNotifications(): Promise<PostgresMessage[]> {
     await this.command('');
     return this.#notifications.splice(0);
   }
@@ -113,7 +113,7 @@ export class BackendConnection {
 
   #read(bytes: Buffer): void {
     for (const message of this.#reader.read(bytes)) {
-      if (messageTypeOf(message) === fromServer.notification) {
+      if (messageTypeOf(message) === serverMessageTypes.notification) {
         // The sender's process id is zeroed, because it differs from run to run.
         message.fill(0, messageHeaderLength, messageHeaderLength + 4);
         this.#notifications.push(message);
@@ -121,7 +121,7 @@ export class BackendConnection {
       }
 
       this.#received.push(message);
-      if (messageTypeOf(message) !== fromServer.ready) continue;
+      if (messageTypeOf(message) !== serverMessageTypes.ready) continue;
 
       this.status = message.toString('latin1', messageHeaderLength) as TransactionStatus;
       this.#waiting.shift()?.resolve(this.#received);

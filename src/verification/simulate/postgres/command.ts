@@ -1,6 +1,6 @@
-import { isOwnStatement, outlineOf } from '../../../storage/database/engines/index.ts';
+import { sqlOutlineOf, usesPlatformTables } from '../../../storage/database/engines/index.ts';
 import { type TimeoutChange, timeoutMsOf } from './timeouts.ts';
-import { virtualSql } from './virtual-sql.ts';
+import { virtualizeSql } from './virtual-sql.ts';
 
 /** What the simulation needs to know about the SQL text of a Query or Parse message. */
 export interface SqlCommand {
@@ -48,7 +48,7 @@ export function analyzeSql(sql: string): SqlCommand {
 function readCommand(sql: string): SqlCommand {
   const timeouts: TimeoutChange[] = [];
   let sleepMs = 0;
-  const rewritten = virtualSql(sql)
+  const rewritten = virtualizeSql(sql)
     .replace(timeoutSetting, (_, local, name, value) => {
       timeouts.push({ name: name.toLowerCase(), ms: timeoutMsOf(value), isLocal: local !== undefined });
       return 'SET lock_timeout = 1';
@@ -58,8 +58,8 @@ function readCommand(sql: string): SqlCommand {
       return 'pg_sleep(0)';
     });
 
-  const outline = outlineOf(sql);
-  // `outlineOf` lowers the case and replaces unusual characters of quoted names by `_`. This undoes that.
+  const outline = sqlOutlineOf(sql);
+  // `sqlOutlineOf` lowers the case and replaces unusual characters of quoted names by `_`. This undoes that.
   const asWritten = (name: string): string =>
     new RegExp(`"(${name.replaceAll('_', '.')})"`, 'i').exec(sql)?.[1] ?? name;
   const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));
@@ -74,7 +74,7 @@ function readCommand(sql: string): SqlCommand {
     commits: /(^|; ?)(commit|end)\b/.test(outline),
     listens: /(^|; ?)listen\b/.test(outline),
     copiesFromClient: /^copy\b.*\bfrom stdin\b/.test(outline),
-    isPoll: isPureRead && isOwnStatement(sql),
+    isPoll: isPureRead && usesPlatformTables(sql),
     readTables: tablesIn(outline, read).map(asWritten),
     writtenTables: tablesIn(outline, write).map(asWritten),
   };

@@ -1,5 +1,5 @@
-import { mapSql, outlineOf } from '../../../storage/database/engines/index.ts';
-import { LeftSimulation } from '../../virtual-node/index.ts';
+import { mapSql, sqlOutlineOf } from '../../../storage/database/engines/index.ts';
+import { SimulationEscapeError } from '../../virtual-node/index.ts';
 
 const ownDatabase = /^(create|drop) database [^;]*;?$/;
 const otherServers = new RegExp(
@@ -19,15 +19,15 @@ const wholeServer = new RegExp(
   ].join('|'),
 );
 
-/** Like `outlineOf`, but it also includes the code in dollar-quoted function bodies. */
+/** Like `sqlOutlineOf`, but it also includes the code in dollar-quoted function bodies. */
 function deepOutlineOf(sql: string): string {
   const open = (text: string): string => text.replace(/^(\$\w*\$)([\s\S]*)\1$/, ';$2;');
-  return outlineOf(mapSql(sql, (code) => code, open));
+  return sqlOutlineOf(mapSql(sql, (code) => code, open));
 }
 
 /**
- * Returns what may run in place of a program's statement. Throws `LeftSimulation` if the statement would act
- * outside its database, which it may do only within a private server.
+ * Returns what may run in place of a program's statement. Throws `SimulationEscapeError` if the statement
+ * would act outside its database, which it may do only within a private server.
  */
 export function confineSql(sql: string, isPrivateServer: boolean): string {
   const outline = deepOutlineOf(sql);
@@ -36,13 +36,16 @@ export function confineSql(sql: string, isPrivateServer: boolean): string {
 
   const outside = otherServers.exec(outline)?.[0];
   if (outside !== undefined) {
-    throw new LeftSimulation(`ran SQL that reaches outside PostgreSQL (${outside})`, 'leave that SQL out');
+    throw new SimulationEscapeError(
+      `ran SQL that reaches outside PostgreSQL (${outside})`,
+      'leave that SQL out',
+    );
   }
 
   const global = isPrivateServer ? undefined : wholeServer.exec(outline)?.[0];
   if (global !== undefined) {
     const what = `ran SQL that changes the whole server (${global})`;
-    throw new LeftSimulation(what, 'leave out `postgres`, so that a private server is used');
+    throw new SimulationEscapeError(what, 'leave out `postgres`, so that a private server is used');
   }
   return sql;
 }

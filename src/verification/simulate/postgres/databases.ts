@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import pg from 'pg';
 import { BackendConnection } from './backend.ts';
-import { ServerUnusable } from './errors.ts';
+import { ServerUnusableError } from './errors.ts';
 import { virtualFunctionsSql } from './virtual-sql.ts';
 
 const tables = `SELECT c.oid, c.oid::regclass::text AS name, pg_relation_size(c.oid) > 0 AS is_used,
@@ -179,5 +179,5 @@ export class RealDatabases {
 }
 
 function refuse(cause: unknown): never {
-  throw new ServerUnusable(cause);
+  throw new ServerUnusableError(cause);
 }

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Endpoint } from '../../virtual-node/index.ts';
-import type { World } from '../world.ts';
+import type { VirtualEndpoint } from '../../virtual-node/index.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import { RealDatabases } from './databases.ts';
 import { PollCache } from './polls.ts';
 import { PostgresSession } from './session.ts';
@@ -37,7 +37,7 @@ export class LockstepPostgres {
   }
 
   /** Serves a connection. With `database`, the client gets that one whichever it names. */
-  accept(world: World, endpoint: Endpoint, database?: string): void {
+  accept(world: RunFaultsAndLog, endpoint: VirtualEndpoint, database?: string): void {
     const close = (): void => endpoint.close();
     const data = (bytes: Buffer): boolean => {
       const opening = readStartupPacket(bytes);

@@ -1,14 +1,14 @@
-import type { Endpoint } from '../../virtual-node/index.ts';
+import type { VirtualEndpoint } from '../../virtual-node/index.ts';
 import { describeStatement, type FaultPoint } from '../points.ts';
-import type { World } from '../world.ts';
-import type { CommandExecution, Statement } from './statement.ts';
+import type { RunFaultsAndLog } from '../world.ts';
+import type { CommandExecution, WireStatement } from './statement.ts';
 import {
   bindParametersOf,
   commandTags,
   errorField,
-  fromServer,
-  type Message,
   messageTypeOf,
+  type PostgresMessage,
+  serverMessageTypes,
 } from './wire.ts';
 
 /** Continues the statement, or breaks its connection if `isConnectionLost`. */
@@ -30,20 +30,20 @@ function describe({ command, bind }: CommandExecution): string {
  * Reports the reads and commits of one connection as points where a fault can be injected. It finds them in
  * the protocol messages, so it works with any driver.
  */
-export class FaultPoints {
-  readonly #world: World;
-  readonly #client: Endpoint;
+export class FaultPointReporter {
+  readonly #world: RunFaultsAndLog;
+  readonly #client: VirtualEndpoint;
   /** The commands that have changed rows in the open transaction. */
   #writes: CommandExecution[] = [];
   #losesResponse = false;
 
-  constructor(world: World, client: Endpoint) {
+  constructor(world: RunFaultsAndLog, client: VirtualEndpoint) {
     this.#world = world;
     this.#client = client;
   }
 
   /** Calls `proceed` when the statement may run; never if its client crashes here. */
-  before({ executions }: Statement, isIdle: boolean, proceed: Proceed): void {
+  before({ executions }: WireStatement, isIdle: boolean, proceed: Proceed): void {
     const commitsItself = isIdle && !executions.some(({ command }) => command.begins);
     const commits = commitsItself || executions.some(({ command }) => command.commits);
     const tables = commits ? writtenBy([...this.#writes, ...executions]) : [];
@@ -65,7 +65,12 @@ export class FaultPoints {
   }
 
   /** Calls `proceed` when the response may be sent. */
-  after({ executions }: Statement, response: readonly Message[], isIdle: boolean, proceed: Proceed): void {
+  after(
+    { executions }: WireStatement,
+    response: readonly PostgresMessage[],
+    isIdle: boolean,
+    proceed: Proceed,
+  ): void {
     const tags = commandTags(response);
     const hasFailed = errorField(response, 'code') !== undefined;
     const writes = executions.filter(({ command }) => command.writtenTables.length > 0);
@@ -112,10 +117,10 @@ export class FaultPoints {
   }
 
   /** Adds the rows to the run's trace, except catalog rows, whose object ids differ between databases. */
-  #trace(executions: readonly CommandExecution[], response: readonly Message[]): void {
+  #trace(executions: readonly CommandExecution[], response: readonly PostgresMessage[]): void {
     if (executions.some(({ command }) => /\bpg_|information_schema/.test(command.sql))) return;
     for (const row of response) {
-      if (messageTypeOf(row) === fromServer.dataRow) this.#world.trace(row);
+      if (messageTypeOf(row) === serverMessageTypes.dataRow) this.#world.trace(row);
     }
   }
 }

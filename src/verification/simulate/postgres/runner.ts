@@ -1,7 +1,13 @@
 import type { BackendConnection } from './backend.ts';
-import type { Statement } from './statement.ts';
+import type { WireStatement } from './statement.ts';
 import { clockSql } from './virtual-sql.ts';
-import { errorField, fromClient, type Message, message, transactionStatus } from './wire.ts';
+import {
+  clientMessageTypes,
+  errorField,
+  message,
+  type PostgresMessage,
+  transactionStatus,
+} from './wire.ts';
 
 const savepoint = 'holdfast_lockstep';
 
@@ -11,7 +17,7 @@ export type ObserveBlockers = (pid: number, isOver: () => boolean) => Promise<nu
 const lockNotAvailable = '55P03';
 
 /** `NOWAIT` fails with the same code as a lock timeout, so the routine that raised it is checked too. */
-const isLockTimeout = (response: readonly Message[]): boolean =>
+const isLockTimeout = (response: readonly PostgresMessage[]): boolean =>
   errorField(response, 'code') === lockNotAvailable &&
   errorField(response, 'routine') === 'ProcessInterrupts';
 
@@ -28,7 +34,10 @@ export class StatementRunner {
    * Runs a statement once. After the result `blocked` it can be tried again. After `commit blocked` its
    * transaction has been lost.
    */
-  async attempt(statement: Statement, wallMs: number): Promise<Message[] | 'blocked' | 'commit blocked'> {
+  async attempt(
+    statement: WireStatement,
+    wallMs: number,
+  ): Promise<PostgresMessage[] | 'blocked' | 'commit blocked'> {
     const { backend } = this;
     const { status } = backend;
     const isInTransaction = status === transactionStatus.open;
@@ -51,7 +60,7 @@ export class StatementRunner {
   }
 
   /** Runs a blocked statement so that it really waits, while `observe` looks at what it waits for. */
-  async findBlockers(statement: Statement, observe: ObserveBlockers): Promise<number[]> {
+  async findBlockers(statement: WireStatement, observe: ObserveBlockers): Promise<number[]> {
     const { backend } = this;
     // Outside a transaction the session holds no lock, so it cannot be part of a deadlock and its blockers
     // are not needed.
@@ -68,12 +77,12 @@ export class StatementRunner {
     return blockers;
   }
 
-  async #undo({ names }: Statement): Promise<void> {
+  async #undo({ names }: WireStatement): Promise<void> {
     const { backend } = this;
     if (this.#hasSavepoint) await backend.command(`ROLLBACK TO ${savepoint}`);
     else if (backend.status !== transactionStatus.idle) await backend.command('ROLLBACK');
 
-    const closes = names.map((name) => message(fromClient.close, `S${name}\0`));
-    if (closes.length > 0) await backend.send([...closes, message(fromClient.sync)]);
+    const closes = names.map((name) => message(clientMessageTypes.close, `S${name}\0`));
+    if (closes.length > 0) await backend.send([...closes, message(clientMessageTypes.sync)]);
   }
 }

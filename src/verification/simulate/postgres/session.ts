@@ -1,17 +1,17 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { Endpoint, VirtualProcess } from '../../virtual-node/index.ts';
+import type { VirtualEndpoint, VirtualProcess } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
-import type { World } from '../world.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import { engineApplicationName } from './address.ts';
 import { confineSql } from './confinement.ts';
 import type { LockstepPostgres } from './lockstep.ts';
-import { FaultPoints } from './points.ts';
+import { FaultPointReporter } from './points.ts';
 import { type ObserveBlockers, StatementRunner } from './runner.ts';
-import { type Startup, sessionSql } from './startup.ts';
-import { type Statement, StatementReader } from './statement.ts';
+import { type StartupMessage, sessionSql } from './startup.ts';
+import { StatementReader, type WireStatement } from './statement.ts';
 import { isTimeoutName, SessionTimeouts, type TimeoutName, timeoutMsOf } from './timeouts.ts';
 import { withRealSql } from './virtual-sql.ts';
-import { fatalError, type Message, messageTypeOf, query, transactionStatus } from './wire.ts';
+import { encodeFatalError, messageTypeOf, type PostgresMessage, query, transactionStatus } from './wire.ts';
 
 /** The SQLSTATE and message of each error that a real server would raise after waiting in real time. */
 const waitErrors = {
@@ -21,7 +21,7 @@ const waitErrors = {
   blockedCommit: ['40001', 'could not serialize access due to a deferred constraint'],
 } as const;
 
-const idleTooLong = fatalError('25P03', 'terminating connection due to idle-in-transaction timeout');
+const idleTooLong = encodeFatalError('25P03', 'terminating connection due to idle-in-transaction timeout');
 
 /**
  * One simulated connection. A statement that would wait for a lock is issued again when another transaction
@@ -31,15 +31,15 @@ export class PostgresSession {
   readonly database: string;
   blockedSinceMs: number | undefined;
   readonly #lockstep: LockstepPostgres;
-  readonly #world: World;
-  readonly #endpoint: Endpoint;
+  readonly #world: RunFaultsAndLog;
+  readonly #endpoint: VirtualEndpoint;
   readonly #client: VirtualProcess;
   readonly #reader: StatementReader;
-  readonly #points: FaultPoints | undefined;
+  readonly #points: FaultPointReporter | undefined;
   readonly #timeouts = new SessionTimeouts();
   readonly #settings = new Map<string, string>();
   /** The client's unanswered statements. The first is running, or is paused by a fault in its client. */
-  readonly #statements: Statement[] = [];
+  readonly #statements: WireStatement[] = [];
   #runner: StatementRunner | undefined;
   #isRunning = false;
   #isListening = false;
@@ -52,9 +52,9 @@ export class PostgresSession {
 
   constructor(
     lockstep: LockstepPostgres,
-    world: World,
-    endpoint: Endpoint,
-    { database, settings }: Startup,
+    world: RunFaultsAndLog,
+    endpoint: VirtualEndpoint,
+    { database, settings }: StartupMessage,
   ) {
     this.database = database;
     this.#lockstep = lockstep;
@@ -64,7 +64,7 @@ export class PostgresSession {
 
     const isHoldfastEngine = settings.get('application_name') === engineApplicationName;
     const hasPoints = world.fallible.has(this.#client) && !isHoldfastEngine;
-    this.#points = hasPoints ? new FaultPoints(world, endpoint.peer) : undefined;
+    this.#points = hasPoints ? new FaultPointReporter(world, endpoint.peer) : undefined;
 
     const isProgram = this.#client.options.machine !== undefined;
     this.#reader = new StatementReader((sql) => (isProgram ? confineSql(sql, lockstep.isPrivate) : sql));
@@ -110,7 +110,7 @@ export class PostgresSession {
     this.#endpoint.write(Buffer.concat(notifications));
   }
 
-  get #statement(): Statement {
+  get #statement(): WireStatement {
     return must(this.#statements[0], 'a statement');
   }
 
@@ -232,7 +232,7 @@ export class PostgresSession {
     return this.#end(response);
   }
 
-  #end(response: readonly Message[]): void {
+  #end(response: readonly PostgresMessage[]): void {
     this.#endedCount += 1;
     this.#isRunning = false;
     this.blockedSinceMs = undefined;
@@ -251,7 +251,7 @@ export class PostgresSession {
     });
   }
 
-  #respond(response: readonly Message[]): void {
+  #respond(response: readonly PostgresMessage[]): void {
     if (this.#isClosed) return;
 
     const { hiddenResponseType } = this.#statement;

@@ -1,10 +1,10 @@
 import { quoteLiteral } from '../../../storage/database/engines/index.ts';
-import { fromServer, message, messageStringsOf, transactionStatus } from './wire.ts';
+import { message, messageStringsOf, serverMessageTypes, transactionStatus } from './wire.ts';
 
 /** The first packet of a connection. */
-export type StartupPacket = { readonly type: 'tls' | 'gss' | 'cancel' } | Startup;
+export type StartupPacket = { readonly type: 'tls' | 'gss' | 'cancel' } | StartupMessage;
 
-export interface Startup {
+export interface StartupMessage {
   readonly type: 'startup';
   readonly database: string;
   /** The session settings that the client asks for, such as `search_path`. */
@@ -49,10 +49,12 @@ export function readStartupPacket(bytes: Buffer): StartupPacket | undefined {
 /** The server's response to a startup packet. It accepts any user without a password. */
 export function startupResponse(parameters: ReadonlyMap<string, string>): Buffer {
   return Buffer.concat([
-    message(fromServer.authentication, Buffer.alloc(4)),
-    ...[...parameters].map(([name, value]) => message(fromServer.parameterStatus, `${name}\0${value}\0`)),
-    message(fromServer.backendKey, Buffer.alloc(8)),
-    message(fromServer.ready, transactionStatus.idle),
+    message(serverMessageTypes.authentication, Buffer.alloc(4)),
+    ...[...parameters].map(([name, value]) =>
+      message(serverMessageTypes.parameterStatus, `${name}\0${value}\0`),
+    ),
+    message(serverMessageTypes.backendKey, Buffer.alloc(8)),
+    message(serverMessageTypes.ready, transactionStatus.idle),
   ]);
 }
 

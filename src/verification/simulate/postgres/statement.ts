@@ -1,25 +1,25 @@
-import { LeftSimulation } from '../../virtual-node/index.ts';
+import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { analyzeSql, type SqlCommand } from './command.ts';
 import {
-  fromClient,
-  fromServer,
-  type Message,
+  clientMessageTypes,
   MessageReader,
   mapSqlText,
   message,
   messageStringsOf,
   messageTypeOf,
+  type PostgresMessage,
+  serverMessageTypes,
 } from './wire.ts';
 
 /** A command that a statement runs, and the message with its parameters. */
 export interface CommandExecution {
   readonly command: SqlCommand;
-  readonly bind?: Message;
+  readonly bind?: PostgresMessage;
 }
 
 /** The messages of a client up to the point where it waits for a response, rewritten for the server. */
-export interface Statement {
-  readonly messages: readonly Message[];
+export interface WireStatement {
+  readonly messages: readonly PostgresMessage[];
   readonly executions: readonly CommandExecution[];
   readonly sql: string;
   readonly isControl: boolean;
@@ -38,8 +38,8 @@ export class StatementReader {
   readonly #confine: (sql: string) => string;
   readonly #reader = new MessageReader();
   readonly #prepared = new Map<string, SqlCommand>();
-  #unnamedParse: Message | undefined;
-  #messages: Message[] = [];
+  #unnamedParse: PostgresMessage | undefined;
+  #messages: PostgresMessage[] = [];
   #executions: CommandExecution[] = [];
   #names: string[] = [];
   #hiddenResponseType: string | undefined;
@@ -48,32 +48,33 @@ export class StatementReader {
     this.#confine = confine;
   }
 
-  /** Throws `LeftSimulation` for what the simulation does not support: cursors and COPY FROM STDIN. */
-  read(bytes: Buffer): Statement[] {
-    const statements: Statement[] = [];
+  /** Throws `SimulationEscapeError` for what the simulation does not support: cursors and COPY FROM STDIN. */
+  read(bytes: Buffer): WireStatement[] {
+    const statements: WireStatement[] = [];
     const messages = this.#reader.read(bytes);
 
     for (const each of messages) {
       const type = messageTypeOf(each);
-      if (type === fromClient.terminate) this.hasTerminated = true;
-      else if (type !== fromClient.flush) this.#add(each);
+      if (type === clientMessageTypes.terminate) this.hasTerminated = true;
+      else if (type !== clientMessageTypes.flush) this.#add(each);
 
       const waitsAtFlush =
-        type === fromClient.flush && each === messages.at(-1) && this.#messages.length > 0;
+        type === clientMessageTypes.flush && each === messages.at(-1) && this.#messages.length > 0;
       if (waitsAtFlush) this.#endDescription();
 
-      const awaitsResponse = waitsAtFlush || type === fromClient.sync || type === fromClient.query;
+      const awaitsResponse =
+        waitsAtFlush || type === clientMessageTypes.sync || type === clientMessageTypes.query;
       if (awaitsResponse) statements.push(this.#take());
     }
     return statements;
   }
 
-  #add(given: Message): void {
+  #add(given: PostgresMessage): void {
     const type = messageTypeOf(given);
-    const name = type === fromClient.parse ? messageStringsOf(given)[0] : undefined;
+    const name = type === clientMessageTypes.parse ? messageStringsOf(given)[0] : undefined;
     const rewritten = mapSqlText(given, (sql) => {
       const command = analyzeSql(this.#confine(sql));
-      if (command.copiesFromClient) throw new LeftSimulation('used COPY FROM STDIN', 'use INSERT');
+      if (command.copiesFromClient) throw new SimulationEscapeError('used COPY FROM STDIN', 'use INSERT');
 
       if (name === undefined) this.#executions.push({ command });
       else this.#prepared.set(name, command);
@@ -82,11 +83,11 @@ export class StatementReader {
 
     if (name === '') this.#unnamedParse = rewritten;
     else if (name !== undefined) this.#names.push(name);
-    if (type === fromClient.bind) this.#bind(given);
+    if (type === clientMessageTypes.bind) this.#bind(given);
     this.#messages.push(rewritten);
   }
 
-  #bind(bind: Message): void {
+  #bind(bind: PostgresMessage): void {
     const [, name = ''] = messageStringsOf(bind);
     const command = this.#prepared.get(name);
     if (command !== undefined) this.#executions.push({ command, bind });
@@ -97,24 +98,24 @@ export class StatementReader {
     if (name !== '' || parse === undefined || this.#messages.includes(parse)) return;
 
     this.#messages.unshift(parse);
-    this.#hiddenResponseType = fromServer.parseComplete;
+    this.#hiddenResponseType = serverMessageTypes.parseComplete;
   }
 
   /** A client may ask for the types of a statement's parameters before it runs it, as postgres.js does. */
   #endDescription(): void {
     if (this.#executions.length > 0) {
       const sql = this.#executions[0]?.command.sql.slice(0, 80);
-      throw new LeftSimulation(
+      throw new SimulationEscapeError(
         `used a cursor of the PostgreSQL protocol for "${sql}"`,
         'read the rows in pages',
       );
     }
 
-    this.#messages.push(message(fromClient.sync));
-    this.#hiddenResponseType = fromServer.ready;
+    this.#messages.push(message(clientMessageTypes.sync));
+    this.#hiddenResponseType = serverMessageTypes.ready;
   }
 
-  #take(): Statement {
+  #take(): WireStatement {
     const executions = this.#executions;
     const statement = {
       messages: this.#messages,

@@ -2,11 +2,11 @@ import { mapSql } from '../../../storage/database/engines/index.ts';
 import { virtualEpochMs } from '../../virtual-node/index.ts';
 import {
   dataRow,
-  fromServer,
-  type Message,
   messageHeaderLength,
   messageTypeOf,
+  type PostgresMessage,
   readColumnValues,
+  serverMessageTypes,
 } from './wire.ts';
 
 // Calls for the time and for UUIDs are redirected to functions of the same name in this schema. Every
@@ -88,7 +88,7 @@ const keywordUse = new RegExp(String.raw`${used}(${keywordNames})\b(?:\s*\(\s*(\
 const beforeBody = /\b(as|do|do\s+language\s+\w+)\s*$/i;
 
 /** Rewrites SQL to use virtual time and seeded UUIDs. Strings are left alone, except function bodies. */
-export function virtualSql(sql: string): string {
+export function virtualizeSql(sql: string): string {
   if (!mentioned.test(sql)) return sql;
 
   let lastCode = '';
@@ -102,7 +102,7 @@ export function virtualSql(sql: string): string {
   const onQuoted = (text: string): string => {
     const tag = /^\$\w*\$/.exec(text)?.[0];
     if (tag === undefined || !beforeBody.test(lastCode)) return text;
-    return tag + virtualSql(text.slice(tag.length, -tag.length)) + tag;
+    return tag + virtualizeSql(text.slice(tag.length, -tag.length)) + tag;
   };
 
   return mapSql(sql.replaceAll(nowText.real, nowText.virtual), onCode, onQuoted);
@@ -115,8 +115,9 @@ const virtualFunction = new RegExp(String.raw`${schema}\.(?=\w+\(\))`, 'g');
  * Undoes the rewriting in rows from the catalog, such as column defaults, because an ORM compares those
  * definitions with its models.
  */
-export function withRealSql(response: Message): Message {
-  if (messageTypeOf(response) !== fromServer.dataRow || !response.includes(`${schema}.`)) return response;
+export function withRealSql(response: PostgresMessage): PostgresMessage {
+  if (messageTypeOf(response) !== serverMessageTypes.dataRow || !response.includes(`${schema}.`))
+    return response;
 
   const restore = (value: Buffer): Buffer => {
     const text = value

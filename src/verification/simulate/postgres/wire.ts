@@ -1,9 +1,9 @@
 // The parts of PostgreSQL's protocol that the simulation needs (postgresql.org/docs/current/protocol.html).
 
 /** A whole message: its type, its length and its content. */
-export type Message = Buffer;
+export type PostgresMessage = Buffer;
 
-export const fromClient = {
+export const clientMessageTypes = {
   bind: 'B',
   close: 'C',
   execute: 'E',
@@ -14,7 +14,7 @@ export const fromClient = {
   terminate: 'X',
 } as const;
 
-export const fromServer = {
+export const serverMessageTypes = {
   authentication: 'R',
   backendKey: 'K',
   commandComplete: 'C',
@@ -32,48 +32,49 @@ export type TransactionStatus = (typeof transactionStatus)[keyof typeof transact
 /** The bytes before a message's content: one for its type and four for its length. */
 export const messageHeaderLength = 5;
 
-export const messageTypeOf = (message: Message): string => String.fromCharCode(message[0] ?? 0);
+export const messageTypeOf = (message: PostgresMessage): string => String.fromCharCode(message[0] ?? 0);
 
-export function message(type: string, content: string | Buffer = ''): Message {
+export function message(type: string, content: string | Buffer = ''): PostgresMessage {
   const bytes = Buffer.concat([Buffer.from(`${type}\0\0\0\0`), Buffer.from(content)]);
   bytes.writeUInt32BE(bytes.length - 1, 1);
   return bytes;
 }
 
-export const query = (sql: string): Message => message(fromClient.query, `${sql}\0`);
+export const query = (sql: string): PostgresMessage => message(clientMessageTypes.query, `${sql}\0`);
 
-export const fatalError = (code: string, text: string): Message =>
-  message(fromServer.error, `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);
+export const encodeFatalError = (code: string, text: string): PostgresMessage =>
+  message(serverMessageTypes.error, `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);
 
 /** Splits a message's content into its NUL-terminated strings. */
-export const messageStringsOf = (bytes: Message, offset = messageHeaderLength): string[] =>
+export const messageStringsOf = (bytes: PostgresMessage, offset = messageHeaderLength): string[] =>
   bytes.toString('utf8', offset).split('\0');
 
 const errorFields = { code: 'C', routine: 'R', text: 'M' } as const;
 
 /** A field of the first ErrorResponse. */
 export function errorField(
-  messages: readonly Message[],
+  messages: readonly PostgresMessage[],
   name: keyof typeof errorFields,
 ): string | undefined {
-  const error = messages.find((each) => messageTypeOf(each) === fromServer.error);
+  const error = messages.find((each) => messageTypeOf(each) === serverMessageTypes.error);
   const field = error && messageStringsOf(error).find((text) => text.startsWith(errorFields[name]));
   return field?.slice(1);
 }
 
 /** The tags of the commands that completed, such as `UPDATE 2`. */
-export function commandTags(response: readonly Message[]): string[] {
-  const completions = response.filter((each) => messageTypeOf(each) === fromServer.commandComplete);
+export function commandTags(response: readonly PostgresMessage[]): string[] {
+  const completions = response.filter((each) => messageTypeOf(each) === serverMessageTypes.commandComplete);
   return completions.map((each) => messageStringsOf(each)[0] ?? '');
 }
 
 /** Changes the text of a Query or a Parse. Other messages are returned as they are. */
-export function mapSqlText(given: Message, change: (sql: string) => string): Message {
+export function mapSqlText(given: PostgresMessage, change: (sql: string) => string): PostgresMessage {
   const type = messageTypeOf(given);
-  if (type !== fromClient.query && type !== fromClient.parse) return given;
+  if (type !== clientMessageTypes.query && type !== clientMessageTypes.parse) return given;
 
   // A Parse has the statement's name before its text.
-  const start = type === fromClient.parse ? given.indexOf(0, messageHeaderLength) + 1 : messageHeaderLength;
+  const start =
+    type === clientMessageTypes.parse ? given.indexOf(0, messageHeaderLength) + 1 : messageHeaderLength;
   const end = given.indexOf(0, start);
   const sql = given.toString('utf8', start, end);
   const changed = change(sql);
@@ -84,7 +85,7 @@ export function mapSqlText(given: Message, change: (sql: string) => string): Mes
 }
 
 /** Reads a count and that many values, as in a DataRow or a Bind. */
-export function readColumnValues(bytes: Message, start: number): (Buffer | null)[] {
+export function readColumnValues(bytes: PostgresMessage, start: number): (Buffer | null)[] {
   let offset = start + 2;
   return Array.from({ length: bytes.readUInt16BE(start) }, () => {
     const length = bytes.readInt32BE(offset);
@@ -93,13 +94,13 @@ export function readColumnValues(bytes: Message, start: number): (Buffer | null)
   });
 }
 
-export function bindParametersOf(bind: Message): (Buffer | null)[] {
+export function bindParametersOf(bind: PostgresMessage): (Buffer | null)[] {
   const nameStart = bind.indexOf(0, messageHeaderLength) + 1;
   const formatsStart = bind.indexOf(0, nameStart) + 1;
   return readColumnValues(bind, formatsStart + 2 + 2 * bind.readUInt16BE(formatsStart));
 }
 
-export function dataRow(values: readonly (Buffer | null)[]): Message {
+export function dataRow(values: readonly (Buffer | null)[]): PostgresMessage {
   const count = Buffer.alloc(2);
   count.writeUInt16BE(values.length);
 
@@ -108,15 +109,15 @@ export function dataRow(values: readonly (Buffer | null)[]): Message {
     length.writeInt32BE(value?.length ?? -1);
     return value === null ? [length] : [length, value];
   });
-  return message(fromServer.dataRow, Buffer.concat([count, ...parts]));
+  return message(serverMessageTypes.dataRow, Buffer.concat([count, ...parts]));
 }
 
 /** Cuts a stream of bytes into messages. */
 export class MessageReader {
   #rest: Buffer = Buffer.alloc(0);
 
-  read(bytes: Buffer): Message[] {
-    const messages: Message[] = [];
+  read(bytes: Buffer): PostgresMessage[] {
+    const messages: PostgresMessage[] = [];
     let rest = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]);
 
     while (rest.length >= messageHeaderLength) {

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { Plan } from '../programs.ts';
+import type { SimulationPlan } from '../programs.ts';
 
 /** A file that describes the requests to send to a program: a recording or an OpenAPI document. */
 export interface CallFile {
@@ -8,7 +8,7 @@ export interface CallFile {
   readonly service: string;
 }
 
-export async function readCalls(files: readonly CallFile[]): Promise<Plan['calls']> {
+export async function readCallFiles(files: readonly CallFile[]): Promise<SimulationPlan['calls']> {
   const [first] = files;
   if (first === undefined) return undefined;
 
@@ -24,6 +24,6 @@ export async function readCalls(files: readonly CallFile[]): Promise<Plan['calls
   if (files.length > 1)
     throw new HoldfastError('invalid_argument', 'Give either OpenAPI documents or one recording.');
 
-  const { Recording } = await import('./recording/recording.ts');
+  const { RecordedCallSource: Recording } = await import('./recording/recording.ts');
   return new Recording(first.file, first.service);
 }

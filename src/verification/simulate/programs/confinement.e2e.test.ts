@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { confineSql } from '../postgres/confinement.ts';
-import { programRespondingWith, responsesOf, temporaryProject } from './testing/project.ts';
+import { programRespondingWith, simulateResponses, temporaryProject } from './testing/project.ts';
 
 /** A project whose `.env` names decoys in place of a team's real servers. */
 async function withDecoys(files) {
@@ -64,14 +64,20 @@ it('keeps a program, its migration and native child processes from the servers t
     '! psql -h 127.0.0.1 -p "$DB_PORT" -c ""',
     '! psql -h "$PWD" -c ""',
   ].join(' && ');
-  expect((await responsesOf(folder, { program: { migrate } }))[0]).toEqual([4, 4, 4, '+PONG', '220 s']);
+  expect((await simulateResponses(folder, { program: { migrate } }))[0]).toEqual([
+    4,
+    4,
+    4,
+    '+PONG',
+    '220 s',
+  ]);
   expect(connections).toEqual([]);
 }, 120_000);
 
 it('intercepts a migration in Node where there are no namespaces', async () => {
   const { folder, connections } = await withDecoys(files);
   const program = { migrate: 'npm run migrate', env: withoutNamespaces(folder) };
-  expect((await responsesOf(folder, { program }))[0]).toEqual([3, 3, 3, '+PONG', '220 s']);
+  expect((await simulateResponses(folder, { program }))[0]).toEqual([3, 3, 3, '+PONG', '220 s']);
   expect(connections).toEqual([]);
 }, 120_000);
 
@@ -84,7 +90,7 @@ it.each(['sh native.sh', 'node parent.js'])(
       'parent.js': "try { require('child_process').execSync('sh native.sh'); } catch {}",
     });
     const program = { migrate, env: withoutNamespaces(folder) };
-    await expect(responsesOf(folder, { program })).rejects.toThrow(
+    await expect(simulateResponses(folder, { program })).rejects.toThrow(
       /cannot be kept from .* SQL file with --schema/,
     );
     expect(connections).toEqual([]);

@@ -1,20 +1,20 @@
-import type { StoryEvent, World } from '../world.ts';
+import type { RunFaultsAndLog, RunLogEvent } from '../world.ts';
 
 /** Characters that are shown on each side of the difference. */
 const contextLength = 50;
 
-function describe(event: StoryEvent | undefined, redact: (text: string) => string): string {
+function describe(event: RunLogEvent | undefined, redact: (text: string) => string): string {
   if (event === undefined) return 'nothing more happens';
   const { atMs, from, text, detail = '' } = event;
   return redact(`${from} ${text} ${detail} at ${atMs.toFixed(3)} ms`).replaceAll(/\s+/g, ' ');
 }
 
-const eventsOf = ({ story }: World): StoryEvent[] => story.filter(({ type }) => type !== 'note');
+const eventsOf = ({ story }: RunFaultsAndLog): RunLogEvent[] => story.filter(({ type }) => type !== 'note');
 
 /** Describes the first difference between two runs of one seed. Returns undefined if they are the same. */
 export function firstDifference(
-  one: World,
-  other: World,
+  one: RunFaultsAndLog,
+  other: RunFaultsAndLog,
   redact = (text: string): string => text,
 ): string | undefined {
   if (one.traceHash === other.traceHash) return undefined;
@@ -32,7 +32,7 @@ export function firstDifference(
     const excerpt = (text: string): string =>
       text.slice(Math.max(0, offset - contextLength), offset + contextLength);
 
-    const { from, type } = (first[index] ?? second[index]) as StoryEvent;
+    const { from, type } = (first[index] ?? second[index]) as RunLogEvent;
     return `The first difference is in a ${type} of ${from}:\n  ${excerpt(before)}\n  ${excerpt(after)}`;
   }
   return 'Its events are the same, but a server returned other values.';

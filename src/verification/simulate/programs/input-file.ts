@@ -2,16 +2,17 @@ import { readFileSync, statSync } from 'node:fs';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
-export function refuseFile(file: string, problem: string): never {
+export function throwInvalidInputFile(file: string, problem: string): never {
   throw new HoldfastError('invalid_argument', `${file} ${problem}`);
 }
 
 /** Reads a file that the user named, in UTF-8 or, as PowerShell saves it, in UTF-16. */
 export function readInputFile(file: string): string {
   const stats = statSync(file, { throwIfNoEntry: false });
-  if (!stats?.isFile()) refuseFile(file, 'is not a file. Give the path of a file on this machine.');
+  if (!stats?.isFile())
+    throwInvalidInputFile(file, 'is not a file. Give the path of a file on this machine.');
   if (stats.size > limits.fileBytesMax) {
-    refuseFile(file, `is larger than ${limits.fileBytesMax / 2 ** 20} MiB. Save a smaller one.`);
+    throwInvalidInputFile(file, `is larger than ${limits.fileBytesMax / 2 ** 20} MiB. Save a smaller one.`);
   }
 
   const bytes = readFileSync(file);

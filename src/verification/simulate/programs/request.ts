@@ -1,6 +1,6 @@
 import { type Dispatcher, getGlobalDispatcher } from 'undici';
-import type { Reply } from '../calls/call.ts';
-import { replyOf } from '../calls/http.ts';
+import type { CallReply } from '../calls/call.ts';
+import { replyFromFetchResponse } from '../calls/http.ts';
 import { isRecord } from '../calls/values.ts';
 
 /** An HTTP request as data. */
@@ -28,7 +28,7 @@ export const reusableHeadersOf = (headers: Iterable<[string, string]>): Record<s
   Object.fromEntries([...headers].filter(([name]) => carriedHeader.test(name)));
 
 /** Sends the request to `origin` and nowhere else, so a redirect is not followed. */
-export async function sendRequest(origin: string, parts: RequestParts): Promise<Reply> {
+export async function sendRequest(origin: string, parts: RequestParts): Promise<CallReply> {
   const url = new URL(origin);
   url.pathname = parts.path;
   url.search = new URLSearchParams(pairsOf(parts.query)).toString();
@@ -43,7 +43,7 @@ export async function sendRequest(origin: string, parts: RequestParts): Promise<
   const init = { method: parts.method, headers, body, redirect: 'manual', dispatcher };
 
   const response = await fetch(url, init as RequestInit);
-  return { ...(await replyOf(response)), headers: reusableHeadersOf(response.headers) };
+  return { ...(await replyFromFetchResponse(response)), headers: reusableHeadersOf(response.headers) };
 }
 
 /** Returns a dispatcher that sets the `Host` header, which `fetch` would drop. */

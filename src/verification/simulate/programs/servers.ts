@@ -1,12 +1,12 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { LeftSimulation } from '../../virtual-node/index.ts';
+import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import type { LockstepPostgres } from '../postgres/lockstep.ts';
-import type { Plan, StartedServer } from '../programs.ts';
+import type { SimulationPlan, StartedServer } from '../programs.ts';
 import { SimulatedRedis } from '../redis/server.ts';
 import { RedisStore } from '../redis/store.ts';
 import type { ReceivedMail } from '../smtp/mail.ts';
 import { SmtpSession } from '../smtp/session.ts';
-import type { World } from '../world.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import { interceptConnections } from './switchboard.ts';
 
 const getPostgres =
@@ -26,13 +26,13 @@ export interface ServerState {
 export class SimulatedServers {
   /** A warning for each outside host that a program could not reach. */
   readonly refusals = new Map<string, string>();
-  readonly #plan: Plan;
+  readonly #plan: SimulationPlan;
   #privatePostgres: StartedServer | undefined;
   #privateRedis: StartedServer | undefined;
   #postgres: LockstepPostgres | undefined;
   #redis: SimulatedRedis | undefined;
 
-  constructor(plan: Plan) {
+  constructor(plan: SimulationPlan) {
     this.#plan = plan;
   }
 
@@ -56,7 +56,7 @@ export class SimulatedServers {
   }
 
   /** Resets the servers, and lets the processes of `world` reach them. */
-  async serve(world: World): Promise<ServerState> {
+  async serve(world: RunFaultsAndLog): Promise<ServerState> {
     const { programs } = this.#plan;
     const postgres = this.#postgres;
     const redis = new SimulatedRedis(world, () => this.#redisSocket());
@@ -112,6 +112,6 @@ export class SimulatedServers {
   async #redisSocket(): Promise<string> {
     this.#privateRedis ??= await this.#plan.startServer('redis');
     if (this.#privateRedis !== undefined) return this.#privateRedis.address;
-    throw new LeftSimulation('used Redis, and redis-server is not in PATH', getRedis);
+    throw new SimulationEscapeError('used Redis, and redis-server is not in PATH', getRedis);
   }
 }

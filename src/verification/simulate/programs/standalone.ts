@@ -5,11 +5,11 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { instanceAt } from '../../../network/calls/index.ts';
 import { createRegistryClient } from '../../../network/registry/client/index.ts';
 import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
-import { type Address, LeftSimulation, type VirtualProcess } from '../../virtual-node/index.ts';
-import type { Directory } from '../directory.ts';
-import { applicationSite } from '../points.ts';
-import type { Program } from '../programs.ts';
-import type { World } from '../world.ts';
+import { type Address, SimulationEscapeError, type VirtualProcess } from '../../virtual-node/index.ts';
+import type { SimulatedDiscovery } from '../directory.ts';
+import { applicationCallSite } from '../points.ts';
+import type { SimulatedProgram } from '../programs.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import { limits } from './limits.ts';
 
 /** Describes an ordinary Node program, which is simulated without using Holdfast itself. */
@@ -25,12 +25,12 @@ export interface StandaloneProgram {
 
 /** Starts the instances of one program behind one address. Resolves when all are ready. */
 export async function startStandalone(
-  world: World,
-  programs: readonly Program[],
-  directory: Directory,
+  world: RunFaultsAndLog,
+  programs: readonly SimulatedProgram[],
+  directory: SimulatedDiscovery,
 ): Promise<void> {
   const { universe } = world;
-  universe.siteOnStack = () => (world.needsSites ? applicationSite() : undefined);
+  universe.siteOnStack = () => (world.needsSites ? applicationCallSite() : undefined);
   const instances = programs.map((program) => new StandaloneInstance(world, program, directory));
 
   let turn = 0;
@@ -47,16 +47,16 @@ export async function startStandalone(
 
 /** Runs one instance, and starts it again whenever it ends. */
 class StandaloneInstance {
-  readonly #world: World;
-  readonly #program: Program;
-  readonly #directory: Directory;
+  readonly #world: RunFaultsAndLog;
+  readonly #program: SimulatedProgram;
+  readonly #directory: SimulatedDiscovery;
   #ports: number[] = [];
   #lastLines: string[] = [];
   #isReady = false;
   #hasBeenReady = false;
   #hasListened = false;
 
-  constructor(world: World, program: Program, directory: Directory) {
+  constructor(world: RunFaultsAndLog, program: SimulatedProgram, directory: SimulatedDiscovery) {
     this.#world = world;
     this.#program = program;
     this.#directory = directory;
@@ -67,7 +67,7 @@ class StandaloneInstance {
   route(): Address | undefined {
     if (this.#isReady && !this.#hasListened) {
       const what = `was called, but ${this.#program.instance} listens on no port`;
-      const error = new LeftSimulation(
+      const error = new SimulationEscapeError(
         what,
         'name the file that starts the server',
         this.#program.standalone?.mainFile,

@@ -1,20 +1,20 @@
 import {
   type Address,
-  type Endpoint,
-  LeftSimulation,
-  type Listener,
+  SimulationEscapeError,
+  type VirtualEndpoint,
+  type VirtualListener,
   type VirtualProcess,
 } from '../../virtual-node/index.ts';
 import { readStartupPacket } from '../postgres/startup.ts';
 import { looksLikeRedis } from '../redis/wire.ts';
-import { infrastructure } from '../traffic.ts';
-import type { World } from '../world.ts';
+import { infrastructureProcesses } from '../traffic.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import { limits } from './limits.ts';
 
 type Protocol = 'postgres' | 'redis' | 'smtp';
 
 /** Serves a connection. `refuse` fails the run, naming the line that connected and what to do instead. */
-export type ConnectionHandler = (endpoint: Endpoint, refuse: (instead: string) => void) => void;
+export type ConnectionHandler = (endpoint: VirtualEndpoint, refuse: (instead: string) => void) => void;
 
 const usualPorts: Readonly<Record<number, Protocol>> = {
   25: 'smtp',
@@ -31,24 +31,24 @@ const usualPorts: Readonly<Record<number, Protocol>> = {
  * client's first bytes identify the protocol.
  */
 export function interceptConnections(
-  world: World,
+  world: RunFaultsAndLog,
   servers: Readonly<Record<Protocol, ConnectionHandler>>,
 ): void {
-  const process = world.universe.spawn({ name: infrastructure['data servers'], env: {} });
+  const process = world.universe.spawn({ name: infrastructureProcesses['data servers'], env: {} });
 
   world.universe.network.intercept = (
     client: VirtualProcess,
     { host, port }: Address,
-  ): Listener | undefined => {
+  ): VirtualListener | undefined => {
     const isHttp = port === 80 || port === 443;
     if (isHttp) return undefined;
 
-    const place = LeftSimulation.callerPlace();
+    const place = SimulationEscapeError.callerPlace();
     const what = port === 0 ? `connected to the Unix socket ${host}` : `connected to ${host}:${port}`;
     const refuse = (instead: string): void =>
-      world.scheduler.fail(new LeftSimulation(what, instead, place));
+      world.scheduler.fail(new SimulationEscapeError(what, instead, place));
 
-    const serve = (endpoint: Endpoint, protocol: Protocol | undefined): void => {
+    const serve = (endpoint: VirtualEndpoint, protocol: Protocol | undefined): void => {
       if (protocol !== undefined) servers[protocol](endpoint, refuse);
       else if (client.isAlive) refuse(unknownAdvice);
     };
@@ -69,7 +69,7 @@ function protocolOf(firstBytes: Buffer): Protocol | undefined {
   return undefined;
 }
 
-function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => void): void {
+function detect(endpoint: VirtualEndpoint, done: (protocol: Protocol | undefined) => void): void {
   let hasSpoken = false;
   const data = (bytes: Buffer): boolean => {
     hasSpoken = true;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { LeftSimulation } from '../../virtual-node/index.ts';
+import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { okReply, type RedisCommand } from './wire.ts';
 
 /** Commands that would reach other servers or files, or make the server act outside the seed's order. */
@@ -18,7 +18,7 @@ export function interpretCommand(command: RedisCommand, scripts: LoadedScripts):
   const [name = '', first = '', ...rest] = command;
   const forbidden = refused.exec(command.slice(0, 5).join(' '))?.[0];
   if (forbidden !== undefined)
-    throw new LeftSimulation(`sent ${forbidden.trim()} to Redis`, 'avoid that command');
+    throw new SimulationEscapeError(`sent ${forbidden.trim()} to Redis`, 'avoid that command');
 
   // Any password is accepted, and there are no replicas to wait for.
   if (name === 'AUTH' || name === 'QUIT') return okReply;

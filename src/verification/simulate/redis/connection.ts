@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { LeftSimulation } from '../../virtual-node/index.ts';
+import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import {
   encodeCommand,
@@ -43,7 +43,10 @@ export class RedisConnection {
   async ask(...command: string[]): Promise<RedisValue> {
     const reply = await this.send(command);
     if (!isErrorFrame(reply)) return reply.value;
-    throw new LeftSimulation(`made Redis refuse ${command[0]} (${reply.value})`, 'use Redis 7 or newer');
+    throw new SimulationEscapeError(
+      `made Redis refuse ${command[0]} (${reply.value})`,
+      'use Redis 7 or newer',
+    );
   }
 
   /**
@@ -73,7 +76,10 @@ export class RedisConnection {
 
     while (!this.#frames.some(isLast)) {
       if (this.#socket.destroyed) {
-        throw new LeftSimulation(`got no reply to ${commands[0]?.[0]} from Redis`, 'avoid that command');
+        throw new SimulationEscapeError(
+          `got no reply to ${commands[0]?.[0]} from Redis`,
+          'avoid that command',
+        );
       }
 
       await new Promise<void>((resolve) => {

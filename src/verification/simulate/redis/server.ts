@@ -1,6 +1,6 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { Endpoint } from '../../virtual-node/index.ts';
-import type { World } from '../world.ts';
+import type { VirtualEndpoint } from '../../virtual-node/index.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import type { LoadedScripts } from './commands.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisSession } from './session.ts';
@@ -10,7 +10,7 @@ import { expireKeysScript } from './virtual-time.ts';
 export class SimulatedRedis {
   readonly sessions = new Set<RedisSession>();
   readonly scripts: LoadedScripts = new Map();
-  readonly #world: World;
+  readonly #world: RunFaultsAndLog;
   readonly #socketPath: () => Promise<string>;
   /** The simulation's own connection, once a client has connected. */
   #admin: RedisConnection | undefined;
@@ -18,7 +18,7 @@ export class SimulatedRedis {
   #nextDeadlineMs = Number.POSITIVE_INFINITY;
 
   /** `socketPath` starts the server if it is not running yet. */
-  constructor(world: World, socketPath: () => Promise<string>) {
+  constructor(world: RunFaultsAndLog, socketPath: () => Promise<string>) {
     this.#world = world;
     this.#socketPath = socketPath;
   }
@@ -27,7 +27,7 @@ export class SimulatedRedis {
     return Math.floor(this.#world.universe.epochMs + this.#world.nowMs);
   }
 
-  accept(endpoint: Endpoint): void {
+  accept(endpoint: VirtualEndpoint): void {
     this.sessions.add(new RedisSession(this, this.#world, endpoint));
   }
 

@@ -1,5 +1,5 @@
-import type { Endpoint } from '../../virtual-node/index.ts';
-import type { World } from '../world.ts';
+import type { VirtualEndpoint } from '../../virtual-node/index.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import { blockingMs, describeCommand, firstKeyOf, interpretCommand, keyGroupOf } from './commands.ts';
 import type { RedisConnection } from './connection.ts';
 import type { SimulatedRedis } from './server.ts';
@@ -15,8 +15,8 @@ const nullReply = /^([*$]-1|_)\r\n$/;
  */
 export class RedisSession {
   readonly #redis: SimulatedRedis;
-  readonly #world: World;
-  readonly #endpoint: Endpoint;
+  readonly #world: RunFaultsAndLog;
+  readonly #endpoint: VirtualEndpoint;
   /** The client's unanswered commands. The first is running or parked. */
   readonly #commands: string[][] = [];
   #connection: RedisConnection | undefined;
@@ -26,7 +26,7 @@ export class RedisSession {
   #hasSubscribed = false;
   #isClosed = false;
 
-  constructor(redis: SimulatedRedis, world: World, endpoint: Endpoint) {
+  constructor(redis: SimulatedRedis, world: RunFaultsAndLog, endpoint: VirtualEndpoint) {
     this.#redis = redis;
     this.#world = world;
     this.#endpoint = endpoint;

@@ -1,4 +1,4 @@
-import type { BackgroundWork, Row, TableStore, Tables } from '../tables/store.ts';
+import type { BackgroundWork, RowsByTable, TableRow, TableStore } from '../tables/store.ts';
 import { keyGroupOf } from './commands.ts';
 import type { SimulatedRedis } from './server.ts';
 import { luaForEachKey } from './virtual-time.ts';
@@ -47,7 +47,7 @@ export class RedisStore implements TableStore, BackgroundWork {
     this.#redis = redis;
   }
 
-  async snapshot(): Promise<Tables> {
+  async snapshot(): Promise<RowsByTable> {
     const keys = await this.#collect<[string, string, RedisValue]>(lastingKeys);
 
     const isQueue = (key: string, value: RedisValue): boolean =>
@@ -100,7 +100,7 @@ export class RedisStore implements TableStore, BackgroundWork {
   }
 }
 
-function rowsOf(key: string, type: string, content: RedisValue): Row[] {
+function rowsOf(key: string, type: string, content: RedisValue): TableRow[] {
   const items = [content].flat().map(decode);
   if (type !== 'hash' && type !== 'zset') return items.map((value) => ({ key, value }));
 

@@ -18,10 +18,10 @@ const nullType = '_';
 
 export const isErrorFrame = ({ text }: RedisFrame): boolean => text.startsWith('-');
 
-export const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
+export const encodeBulkString = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
 export const encodeCommand = (command: RedisCommand): string =>
-  `*${command.length}\r\n${command.map(bulk).join('')}`;
+  `*${command.length}\r\n${command.map(encodeBulkString).join('')}`;
 
 export const looksLikeRedis = (bytes: Buffer): boolean =>
   /^\*\d+\r\n\$/.test(bytes.toString('latin1', 0, 16));

@@ -1,5 +1,5 @@
-import { type Call, isSuccess, outcomeOf, type Reply } from '../calls/call.ts';
-import { jsonOf } from '../calls/values.ts';
+import { type CallReply, isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
+import { stringifyLeniently } from '../calls/values.ts';
 
 const valueLengthMax = 160;
 const secretField =
@@ -13,14 +13,14 @@ export const shortenIds = (text: string): string =>
     .replace(/\b(?=[a-z]*\d)([a-z0-9]{6})[a-z0-9]{18,}/gi, '$1…');
 
 function describeValue(value: unknown): string {
-  const text = shortenIds(jsonOf(value).replace(secretField, '$1"…"'));
+  const text = shortenIds(stringifyLeniently(value).replace(secretField, '$1"…"'));
   return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text;
 }
 
-export function describeCall({ operation, input, caller }: Call): string {
+export function describeCall({ operation, input, caller }: SimulatedCall): string {
   if (operation.isTimer) return `${operation.name} becomes due`;
   return `${operation.name}(${describeValue(input)})${caller ? ` as ${caller.name}` : ''}`;
 }
 
-export const describeReply = (reply: Reply): string =>
-  isSuccess(reply) ? `ok ${describeValue(reply.body)}`.trim() : outcomeOf(reply);
+export const describeReply = (reply: CallReply): string =>
+  isSuccessReply(reply) ? `ok ${describeValue(reply.body)}`.trim() : replyOutcomeOf(reply);

@@ -1,13 +1,13 @@
 import { mapLeaves } from '../calls/values.ts';
 import {
-  type Evidence,
   type Exploration,
-  type Explored,
   type Finding,
+  type FindingEvidence,
   findingId,
   isWarning,
+  type RawExploration,
   type ResultLine,
-  remedies,
+  remediesByCheck,
 } from './finding.ts';
 import { findingPage, writePage } from './page.ts';
 
@@ -28,7 +28,10 @@ interface Publishing extends Judging {
   replay(id: string): string;
 }
 
-export function severityOf({ id, check, allowed }: Evidence, judging: Judging): Finding['severity'] {
+export function findingSeverityOf(
+  { id, check, allowed }: FindingEvidence,
+  judging: Judging,
+): Finding['severity'] {
   if (Object.hasOwn(judging.accept, id)) return 'accepted';
   const isTolerated = judging.toleratesServerErrors && check === 'error' && allowed.length === 0;
   return isWarning(check) || isTolerated ? 'warning' : 'failure';
@@ -36,11 +39,11 @@ export function severityOf({ id, check, allowed }: Evidence, judging: Judging): 
 
 /** Classifies each piece of evidence as a finding, and writes a report page for each. */
 export function publishExploration(
-  { evidence, ...explored }: Explored,
+  { evidence, ...explored }: RawExploration,
   publishing: Publishing,
 ): Exploration {
   const { only, accept, folder, redact = String } = publishing;
-  const hasFailure = evidence.some((each) => severityOf(each, publishing) === 'failure');
+  const hasFailure = evidence.some((each) => findingSeverityOf(each, publishing) === 'failure');
   const testedNothing = explored.reached.length === 0 && !hasFailure && !publishing.allowOnlyErrors;
   const all = testedNothing ? [...evidence, nothingReached(explored)] : evidence;
 
@@ -57,10 +60,10 @@ export function publishExploration(
         ...shown,
         id: each.id,
         check: each.check,
-        severity: severityOf(each, publishing),
+        severity: findingSeverityOf(each, publishing),
         reason: accept[each.id],
         log: logged.slice(-logLinesMax).map(({ from, text }) => `${from}: ${text}`),
-        remedy: remedies[each.check],
+        remedy: remediesByCheck[each.check],
         replay: publishing.replay(each.id),
       };
       return { ...finding, page: writePage(folder, each.id, findingPage(finding, story)).page };
@@ -72,14 +75,14 @@ export function publishExploration(
   return { ...explored, findings, notes: [...explored.notes, ...notes] };
 }
 
-function nothingReached({ isComplete }: Pick<Explored, 'isComplete'>): Evidence {
+function nothingReached({ isComplete }: Pick<RawExploration, 'isComplete'>): FindingEvidence {
   const why = isComplete ? 'no call succeeded' : 'its budget ended before any call succeeded';
   const title = `The exploration tested nothing, because ${why}`;
   const empty = { history: [], calls: [], found: [], allowed: [], story: [] };
   return { id: findingId('unreached', 'all'), check: 'unreached', title, ...empty };
 }
 
-export const failuresOf = (exploration: Exploration | undefined): Finding[] =>
+export const failingFindingsOf = (exploration: Exploration | undefined): Finding[] =>
   exploration?.findings.filter(({ severity }) => severity === 'failure') ?? [];
 
 export function describeFinding(finding: Finding): string {
@@ -132,7 +135,7 @@ function describeWarning({ id, check, title, log, remedy, page }: Finding): stri
   return `${warning}\n  Logged: ${cause.replace(/\p{Cc}+/gu, ' ').slice(0, causeLengthMax)}`;
 }
 
-export function warningsOf({ findings, unreached, notes, isComplete }: Exploration): string[] {
+export function explorationWarningsOf({ findings, unreached, notes, isComplete }: Exploration): string[] {
   const warnings = findings.filter(({ severity }) => severity === 'warning');
   return [
     ...unreached.map(
@@ -146,10 +149,10 @@ export function warningsOf({ findings, unreached, notes, isComplete }: Explorati
 
 /** The message of an exploration that has failures. */
 export function describeFailures(exploration: Exploration): string {
-  const failures = failuresOf(exploration);
+  const failures = failingFindingsOf(exploration);
   const summary = [
     ...describeCoverage(exploration),
-    ...warningsOf(exploration).map((warning) => `Warning: ${warning}`),
+    ...explorationWarningsOf(exploration).map((warning) => `Warning: ${warning}`),
     `${counted(failures.length, 'finding')}: ${failures.map(({ id }) => id).join(', ')}`,
   ];
   return [...failures.map(describeFinding), summary.join('\n')].join('\n\n');

@@ -1,7 +1,7 @@
 import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Played } from '../seeds/play.ts';
-import type { StoryEvent } from '../world.ts';
+import type { ScenarioRunResult } from '../seeds/play.ts';
+import type { RunLogEvent } from '../world.ts';
 import { shortenIds } from './describe.ts';
 import type { Exploration } from './finding.ts';
 import { seedPage, writePage } from './page.ts';
@@ -45,7 +45,7 @@ interface Reporting {
 
 export function reportFailure(
   seed: number,
-  { run, failure, rollout }: Played,
+  { run, failure, rollout }: ScenarioRunResult,
   { folder, advice, redact = String }: Reporting,
 ): SimulationFailure {
   const story = run.world.story.map((event) => ({
@@ -70,7 +70,7 @@ export function reportFailure(
  * Formats the event log: each fault and replacement with the events before it, then as many later events as
  * fit. Without faults or replacements, it shows the last events.
  */
-function linesOf(story: readonly StoryEvent[]): string[] {
+function linesOf(story: readonly RunLogEvent[]): string[] {
   const turns = story.flatMap(({ type, isReplacement }, index) =>
     type === 'fault' || isReplacement ? [index] : [],
   );
@@ -82,7 +82,7 @@ function linesOf(story: readonly StoryEvent[]): string[] {
     }
   }
 
-  const who = ({ from, to }: StoryEvent): string => (to === undefined ? from : `${from} > ${to}`);
+  const who = ({ from, to }: RunLogEvent): string => (to === undefined ? from : `${from} > ${to}`);
   const width = Math.max(...story.filter((_, index) => shown.has(index)).map((event) => who(event).length));
 
   const lines: string[] = [];

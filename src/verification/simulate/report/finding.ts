@@ -1,5 +1,5 @@
 import type { OutcomeCounts } from '../outcomes.ts';
-import type { StoryEvent } from '../world.ts';
+import type { RunLogEvent } from '../world.ts';
 
 /** The usual remedy for each check that fails a simulation. */
 const failures = {
@@ -48,8 +48,8 @@ const warnings = {
   residue: 'The application has cleaned up. Check that what remains is intended.',
 } as const;
 
-export const remedies = { ...failures, ...warnings };
-export type CheckName = keyof typeof remedies;
+export const remediesByCheck = { ...failures, ...warnings };
+export type CheckName = keyof typeof remediesByCheck;
 
 export const isWarning = (check: CheckName): boolean => check in warnings;
 
@@ -65,7 +65,7 @@ export interface ResultLine {
 }
 
 /** The description of a violation, from which a finding is reported. */
-export interface Evidence {
+export interface FindingEvidence {
   /** Names the check and the operation, such as `crash:orders.place`. */
   readonly id: string;
   readonly check: CheckName;
@@ -76,11 +76,11 @@ export interface Evidence {
   readonly calls: readonly string[];
   readonly found: readonly ResultLine[];
   readonly allowed: readonly { readonly label: string; readonly lines: readonly ResultLine[] }[];
-  readonly story: readonly StoryEvent[];
+  readonly story: readonly RunLogEvent[];
 }
 
 /** One distinct problem that exploration has found. */
-export interface Finding extends Omit<Evidence, 'story'> {
+export interface Finding extends Omit<FindingEvidence, 'story'> {
   readonly severity: 'failure' | 'warning' | 'accepted';
   /** The reason that the scenario's `accept` gives. */
   readonly reason?: string | undefined;
@@ -119,4 +119,6 @@ export interface Exploration {
   readonly notes: readonly string[];
 }
 
-export type Explored = Omit<Exploration, 'findings'> & { readonly evidence: readonly Evidence[] };
+export type RawExploration = Omit<Exploration, 'findings'> & {
+  readonly evidence: readonly FindingEvidence[];
+};

@@ -20,7 +20,7 @@ interface TestCase {
 const elementOf = { failure: 'failure', accepted: 'skipped', warning: 'system-out' } as const;
 
 /** A JUnit XML report with a test case for each operation, for each finding, and for the random seeds. */
-export function junitOf(suites: readonly SuiteResult[]): string {
+export function formatJunitXml(suites: readonly SuiteResult[]): string {
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<testsuites>',

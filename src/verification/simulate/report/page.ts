@@ -2,10 +2,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { StoryEvent } from '../world.ts';
+import type { RunLogEvent } from '../world.ts';
 import { shortenIds } from './describe.ts';
 import type { Finding, ResultLine } from './finding.ts';
-import { style } from './style.ts';
+import { reportStylesheet } from './style.ts';
 
 const fileNameLengthMax = 150;
 
@@ -30,7 +30,7 @@ export function seedPage(
   title: string,
   reason: string,
   advice: string,
-  story: readonly StoryEvent[],
+  story: readonly RunLogEvent[],
 ): string {
   const faults = story.slice(0, limits.pageEventsMax).flatMap(({ type, from, text }, index) => {
     const link = `<a href="#e${Math.max(0, index - 3)}">${escapeMarkup(shortenIds(`${from} ${text}`))}</a>`;
@@ -41,7 +41,7 @@ export function seedPage(
   return pageOf(title, header, story);
 }
 
-export function findingPage(finding: Finding, story: readonly StoryEvent[]): string {
+export function findingPage(finding: Finding, story: readonly RunLogEvent[]): string {
   const { id, severity, title, history, calls, found, allowed, remedy, replay } = finding;
   const steps = [
     ...history.map((step) => `<li><code>${escapeMarkup(step)}</code></li>`),
@@ -73,7 +73,7 @@ function resultOf(heading: string, lines: readonly ResultLine[]): string {
 }
 
 /** One HTML file with a sequence diagram, in which each event opens to its whole content. */
-function pageOf(title: string, header: string, story: readonly StoryEvent[]): string {
+function pageOf(title: string, header: string, story: readonly RunLogEvent[]): string {
   const events = story.slice(0, limits.pageEventsMax);
   const names = new Set(events.flatMap(({ from, to }) => [from, to ?? from]));
   const rank = (name: string): number => ['gateway', 'client'].indexOf(name);
@@ -97,7 +97,7 @@ function pageOf(title: string, header: string, story: readonly StoryEvent[]): st
 
   return `<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>${escapeMarkup(title)}</title><style>${style}</style>
+<title>${escapeMarkup(title)}</title><style>${reportStylesheet}</style>
 <header>${header}<h2>What happened <small>click an event to see all of it</small></h2></header>
 <main style="--lanes: ${lanes.length}">
 <div class="row lanes"><time></time>
@@ -108,8 +108,8 @@ ${rows.join('\n')}
 }
 
 /** Numbers the requests, and labels each read and commit with the requests that its process was serving. */
-function labelsOf(events: readonly StoryEvent[]): string[] {
-  let open: { readonly request: StoryEvent; readonly name: string }[] = [];
+function labelsOf(events: readonly RunLogEvent[]): string[] {
+  let open: { readonly request: RunLogEvent; readonly name: string }[] = [];
   let count = 0;
 
   return events.map((event) => {

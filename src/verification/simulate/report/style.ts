@@ -1,5 +1,5 @@
 /** The style sheet of a report's page. */
-export const style = `
+export const reportStylesheet = `
 :root {
   color-scheme: light dark;
   --line: #8886;

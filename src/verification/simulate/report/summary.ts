@@ -1,8 +1,8 @@
 import { crc32 } from 'node:zlib';
-import { addCounts, type OutcomeCounts } from '../outcomes.ts';
+import { addOutcomeCounts, type OutcomeCounts } from '../outcomes.ts';
 import type { SeedResult } from '../simulation.ts';
 import type { FaultKind } from '../world.ts';
-import { warningsOf } from './exploration.ts';
+import { explorationWarningsOf } from './exploration.ts';
 import type { Exploration } from './finding.ts';
 
 export interface SimulateSummary {
@@ -23,7 +23,7 @@ export interface SimulateSummary {
 }
 
 /** Adds up seeds, in any order. */
-export class Tally {
+export class SeedResultTally {
   seeds = 0;
   exploration: Exploration | undefined;
   readonly #faults: Partial<Record<FaultKind, number>> = {};
@@ -42,7 +42,7 @@ export class Tally {
     this.#virtualMs += Math.round(virtualMs);
     this.#traceHash = (this.#traceHash + crc32(`${seed} ${traceHash}`)) >>> 0;
     for (const kind of faults) this.#faults[kind] = (this.#faults[kind] ?? 0) + 1;
-    addCounts(this.#outcomes, outcomes);
+    addOutcomeCounts(this.#outcomes, outcomes);
 
     for (const instance of rollout?.instances ?? []) this.#replaced.add(instance);
     for (const warning of rollout?.warnings ?? []) this.notes.add(warning);
@@ -55,7 +55,7 @@ export class Tally {
     const explored = new Set([...reached, ...unreached.map(({ operation }) => operation)]);
     const warnings = Object.entries(this.#outcomes)
       .filter(([operation, counts]) => counts.ok === undefined && !explored.has(operation))
-      .map(([operation, counts]) => `${operation} never succeeded: ${listOf(counts)}.`)
+      .map(([operation, counts]) => `${operation} never succeeded: ${formatCounts(counts)}.`)
       .sort()
       .concat(this.#unrepeated ?? [], [...this.notes]);
     const rollout = { instances: [...this.#replaced].sort(), rollbacks: this.#rollbacks };
@@ -65,7 +65,7 @@ export class Tally {
       virtualMs: this.#virtualMs,
       faults: this.#faults,
       outcomes: this.#outcomes,
-      warnings: exploration ? [...warningsOf(exploration), ...warnings] : warnings,
+      warnings: exploration ? [...explorationWarningsOf(exploration), ...warnings] : warnings,
       traceHash,
       ...(exploration && { exploration }),
       ...(this.#replaced.size > 0 && { rollout }),
@@ -74,7 +74,7 @@ export class Tally {
 }
 
 /** Formats counts, the largest first: `ok 1,204, declined 12`. */
-export function listOf(counts: Readonly<Record<string, number | undefined>>): string {
+export function formatCounts(counts: Readonly<Record<string, number | undefined>>): string {
   const entries = Object.entries(counts).sort(([a, x = 0], [b, y = 0]) => y - x || a.localeCompare(b));
   return entries.map(([name, count = 0]) => `${name} ${count.toLocaleString('en')}`).join(', ');
 }

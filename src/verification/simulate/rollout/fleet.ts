@@ -1,19 +1,19 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { VirtualProcess } from '../../virtual-node/index.ts';
-import type { Program } from '../programs.ts';
-import type { Run } from '../run.ts';
-import type { StoryEvent } from '../world.ts';
+import type { SimulatedProgram } from '../programs.ts';
+import type { SimulationRun } from '../run.ts';
+import type { RunLogEvent } from '../world.ts';
 import { limits } from './limits.ts';
 import type { InstanceReplacement, ReleaseName } from './schedule.ts';
 
 /** The instances that a rollout replaces in one run. It records which release each ran, and when. */
 export class RolloutFleet {
-  readonly #run: Run;
-  readonly #programs: Record<ReleaseName, readonly Program[]>;
+  readonly #run: SimulationRun;
+  readonly #programs: Record<ReleaseName, readonly SimulatedProgram[]>;
   /** The log events at which an instance switched to another release. */
-  readonly #switches = new Map<StoryEvent, InstanceReplacement>();
+  readonly #switches = new Map<RunLogEvent, InstanceReplacement>();
 
-  constructor(run: Run, successors: readonly Program[]) {
+  constructor(run: SimulationRun, successors: readonly SimulatedProgram[]) {
     this.#run = run;
     this.#programs = { old: run.plan.programs, new: successors };
   }
@@ -83,7 +83,7 @@ export class RolloutFleet {
     });
   }
 
-  #programOf(instance: string, release: ReleaseName): Program {
+  #programOf(instance: string, release: ReleaseName): SimulatedProgram {
     return must(
       this.#programs[release].find((program) => program.instance === instance),
       'a planned instance',

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Call, isSuccess, outcomeOf } from '../calls/call.ts';
+import { isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { describeCall } from '../report/describe.ts';
-import type { Run } from '../run.ts';
+import type { SimulationRun } from '../run.ts';
 import { limits } from './limits.ts';
 
 /** The values in a response, keyed by their JSON paths. */
@@ -12,16 +12,16 @@ type Values = Map<string, unknown>;
  * is not compared, nor is one that differs between two reads from the same release.
  */
 export class ReleaseReadCheck {
-  readonly #run: Run;
+  readonly #run: SimulationRun;
   readonly #isAccepted: (operation: string) => boolean;
-  readonly #reads = new Set<Call>();
+  readonly #reads = new Set<SimulatedCall>();
 
-  constructor(run: Run, isAccepted: (operation: string) => boolean) {
+  constructor(run: SimulationRun, isAccepted: (operation: string) => boolean) {
     this.#run = run;
     this.#isAccepted = isAccepted;
   }
 
-  note(call: Call | undefined): void {
+  note(call: SimulatedCall | undefined): void {
     if (call?.operation.method === 'GET' && !this.#isAccepted(call.operation.name)) this.#reads.add(call);
   }
 
@@ -54,7 +54,7 @@ export class ReleaseReadCheck {
     }
   }
 
-  async #stableValues(reads: readonly { call: Call; number: number }[]): Promise<Values[]> {
+  async #stableValues(reads: readonly { call: SimulatedCall; number: number }[]): Promise<Values[]> {
     const readAll = (): Promise<Values[]> =>
       Promise.all(reads.map(({ call, number }) => this.#read(call, number)));
 
@@ -72,13 +72,13 @@ export class ReleaseReadCheck {
     });
   }
 
-  async #read(call: Call, instance: number): Promise<Values> {
+  async #read(call: SimulatedCall, instance: number): Promise<Values> {
     const reply = await this.#run.send(call, instance);
-    if (isSuccess(reply)) return new Map([['the outcome', 'ok'], ...valuesOf(reply.body, 'output')]);
+    if (isSuccessReply(reply)) return new Map([['the outcome', 'ok'], ...valuesOf(reply.body, 'output')]);
 
     // A 4xx is not compared: one release may not know the operation, or a rate limit may refuse the repeat.
     const isServerError = reply.status >= 500;
-    return new Map(isServerError ? [['the outcome', outcomeOf(reply)]] : []);
+    return new Map(isServerError ? [['the outcome', replyOutcomeOf(reply)]] : []);
   }
 }
 

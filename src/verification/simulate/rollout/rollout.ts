@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { ignore, type Prng } from '../../../foundation/std/index.ts';
-import type { Run } from '../run.ts';
+import type { SimulationRun } from '../run.ts';
 import type { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
 import type { ReleaseReadCheck } from './reads.ts';
@@ -14,7 +14,7 @@ const isOwnCall = new AsyncLocalStorage<true>();
  * takes longer, so a call waits for the replacements that are scheduled before it.
  */
 export class Rollout {
-  readonly #run: Run;
+  readonly #run: SimulationRun;
   readonly #fleet: RolloutFleet;
   readonly #reads: ReleaseReadCheck | undefined;
   readonly #random: Prng;
@@ -26,7 +26,7 @@ export class Rollout {
   #callCount = 0;
 
   constructor(
-    run: Run,
+    run: SimulationRun,
     fleet: RolloutFleet,
     schedule: readonly ScheduledReplacement[],
     reads: ReleaseReadCheck | undefined,

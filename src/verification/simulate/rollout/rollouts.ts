@@ -1,8 +1,8 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import type { Program } from '../programs.ts';
-import type { Run } from '../run.ts';
+import type { SimulatedProgram } from '../programs.ts';
+import type { SimulationRun } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
-import { type Played, type PlayOptions, play } from '../seeds/play.ts';
+import { runScenarioOnce, type ScenarioRunOptions, type ScenarioRunResult } from '../seeds/play.ts';
 import { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
 import { ReleaseReadCheck } from './reads.ts';
@@ -21,7 +21,7 @@ export interface RolloutRecord {
 }
 
 /** The old release fails the scenario even without a rollout, so the scenario cannot be used to test one. */
-export class OldReleaseFails extends HoldfastError {
+export class OldReleaseFailsError extends HoldfastError {
   constructor(cause: unknown) {
     super(
       'failed_precondition',
@@ -33,32 +33,32 @@ export class OldReleaseFails extends HoldfastError {
 
 /** Runs a scenario while the plan's programs, the old release, are replaced by the new release. */
 export class RolloutRunner {
-  readonly #successors: readonly Program[];
+  readonly #successors: readonly SimulatedProgram[];
   readonly #scenario: Scenario;
   readonly #isGenerated: boolean;
   #callCount = 0;
 
-  constructor(successors: readonly Program[], scenario: Scenario, isGenerated: boolean) {
+  constructor(successors: readonly SimulatedProgram[], scenario: Scenario, isGenerated: boolean) {
     this.#successors = successors;
     this.#scenario = scenario;
     this.#isGenerated = isGenerated;
   }
 
-  /** Counts the workload's calls in a run without faults. Rejects with `OldReleaseFails`. */
-  async calibrate(run: Run, options: PlayOptions): Promise<void> {
+  /** Counts the workload's calls in a run without faults. Rejects with `OldReleaseFailsError`. */
+  async calibrate(run: SimulationRun, options: ScenarioRunOptions): Promise<void> {
     const rollout = new Rollout(run, new RolloutFleet(run, this.#successors), [], undefined);
     const workload: Scenario['workload'] = (simulated) =>
       rollout.during(() => this.#scenario.workload(simulated));
-    const { failure } = await play(run, { ...this.#scenario, workload }, options);
+    const { failure } = await runScenarioOnce(run, { ...this.#scenario, workload }, options);
     this.#callCount = rollout.callCount;
 
     // Generated calls differ in each seed, so a failure here is left for the individual seeds to report.
     const isLeftToSeeds = this.#isGenerated && this.#callCount > 0;
-    if (failure !== undefined && !isLeftToSeeds) throw new OldReleaseFails(failure.error);
+    if (failure !== undefined && !isLeftToSeeds) throw new OldReleaseFailsError(failure.error);
   }
 
   /** Runs one seed. Even seeds inject faults during the rollout, and odd seeds test the rollout alone. */
-  async play(run: Run, options: PlayOptions): Promise<Played> {
+  async play(run: SimulationRun, options: ScenarioRunOptions): Promise<ScenarioRunResult> {
     const { seed } = run.world.universe;
     const hasFaults = seed % 2 === 0;
     const isAccepted = (operation: string): boolean =>
@@ -91,7 +91,7 @@ export class RolloutRunner {
       return result;
     };
 
-    const played = await play(run, { ...this.#scenario, workload }, options);
+    const played = await runScenarioOnce(run, { ...this.#scenario, workload }, options);
 
     fleet.labelStory();
     const { instances, isRolledBack } = fleet;
@@ -108,7 +108,7 @@ function describeOnlyInstances(fleet: RolloutFleet): string[] {
 }
 
 /** Fires the timers of delayed jobs and sleeping sagas, which one release may set and the other must run. */
-async function fireTimers(run: Run): Promise<void> {
+async function fireTimers(run: SimulationRun): Promise<void> {
   for (let round = 0; round < limits.timerRounds; round++) {
     for (const timer of await run.timers()) await run.fire(timer);
     await run.client.sleep(limits.readsQuietMs);

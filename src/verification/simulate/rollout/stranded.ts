@@ -1,4 +1,4 @@
-import type { Run } from '../run.ts';
+import type { SimulationRun } from '../run.ts';
 import type { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
 
@@ -14,7 +14,7 @@ const unattended = /is still (ready|delayed)\.$|has not handled all events|This 
  * the new release out again. It runs concurrently with the scenario's invariant check, until the run ends.
  */
 export async function resumeStrandedWork(
-  run: Run,
+  run: SimulationRun,
   fleet: RolloutFleet,
   onFound: (work: string[]) => void,
 ): Promise<void> {

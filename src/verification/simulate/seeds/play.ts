@@ -1,15 +1,15 @@
 import { limits } from '../limits.ts';
 import type { RolloutRecord } from '../rollout/rollouts.ts';
-import { endsSimulation, type Run } from '../run.ts';
+import { endsSimulation, type SimulationRun } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
 
-export interface Played {
-  readonly run: Run;
+export interface ScenarioRunResult {
+  readonly run: SimulationRun;
   readonly failure?: { readonly error: unknown } | undefined;
   readonly rollout?: RolloutRecord | undefined;
 }
 
-export interface PlayOptions {
+export interface ScenarioRunOptions {
   /**
    * Whether to also wait for writes that the application defers with its own timers, which no table shows as
    * pending.
@@ -20,7 +20,11 @@ export interface PlayOptions {
 }
 
 /** Starts the system, runs the workload under the world's faults, checks the invariant and closes the run. */
-export async function play(run: Run, scenario: Scenario, options: PlayOptions): Promise<Played> {
+export async function runScenarioOnce(
+  run: SimulationRun,
+  scenario: Scenario,
+  options: ScenarioRunOptions,
+): Promise<ScenarioRunResult> {
   try {
     await playOpen(run, scenario, options).finally(() => run.close());
     return { run };
@@ -30,7 +34,11 @@ export async function play(run: Run, scenario: Scenario, options: PlayOptions): 
   }
 }
 
-async function playOpen(run: Run, scenario: Scenario, { isPatient, prepare }: PlayOptions): Promise<void> {
+async function playOpen(
+  run: SimulationRun,
+  scenario: Scenario,
+  { isPatient, prepare }: ScenarioRunOptions,
+): Promise<void> {
   const { world, outcomes } = run;
   await run.start(scenario);
   if (prepare) await run.inClient('The preparation', prepare);
@@ -54,7 +62,7 @@ async function playOpen(run: Run, scenario: Scenario, { isPatient, prepare }: Pl
  * have run yet.
  */
 async function settle(
-  run: Run,
+  run: SimulationRun,
   endMs: number,
   isPatient: boolean,
   check: () => Promise<void>,
@@ -79,7 +87,7 @@ async function settle(
 }
 
 /** Resolves after a time without writes and faults, which is short if no work is pending. */
-async function untilIdle(run: Run, endMs: number, isPatient: boolean): Promise<void> {
+async function untilIdle(run: SimulationRun, endMs: number, isPatient: boolean): Promise<void> {
   const { world, client } = run;
   const leftMs = (quietMs: number): number => Math.min(world.busyUntilMs + quietMs, endMs) - world.nowMs;
 

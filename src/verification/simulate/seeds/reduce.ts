@@ -1,13 +1,13 @@
 import { limits } from '../limits.ts';
-import type { Played } from './play.ts';
+import type { ScenarioRunResult } from './play.ts';
 
-const keysOf = ({ run }: Played): string[] => run.world.faults.map(({ key }) => key);
+const keysOf = ({ run }: ScenarioRunResult): string[] => run.world.faults.map(({ key }) => key);
 
 /** Takes faults out of a run, in ever smaller groups, for as long as it still fails (Zeller's ddmin). */
 export async function reduceFaults(
-  full: Played,
-  replay: (keys: readonly string[]) => Promise<Played>,
-): Promise<Played> {
+  full: ScenarioRunResult,
+  replay: (keys: readonly string[]) => Promise<ScenarioRunResult>,
+): Promise<ScenarioRunResult> {
   let smallest = full;
   let runs = 0;
 

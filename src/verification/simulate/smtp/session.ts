@@ -1,5 +1,5 @@
-import type { Endpoint } from '../../virtual-node/index.ts';
-import type { World } from '../world.ts';
+import type { VirtualEndpoint } from '../../virtual-node/index.ts';
+import type { RunFaultsAndLog } from '../world.ts';
 import { type ReceivedMail, readMail } from './mail.ts';
 
 const accepted = '250 OK';
@@ -11,8 +11,8 @@ const capabilities = ['250-smtp.simulated', '250-8BITMIME', '250 SMTPUTF8'];
 
 /** One connection to the simulated SMTP server (RFC 5321). It accepts any password and any recipient. */
 export class SmtpSession {
-  readonly #world: World;
-  readonly #endpoint: Endpoint;
+  readonly #world: RunFaultsAndLog;
+  readonly #endpoint: VirtualEndpoint;
   readonly #mails: ReceivedMail[];
   #rest = '';
   #from = '';
@@ -22,7 +22,7 @@ export class SmtpSession {
   /** The replies still to be sent in an AUTH exchange, one for each line from the client. */
   #signInReplies: string[] = [];
 
-  constructor(world: World, endpoint: Endpoint, mails: ReceivedMail[]) {
+  constructor(world: RunFaultsAndLog, endpoint: VirtualEndpoint, mails: ReceivedMail[]) {
     this.#world = world;
     this.#endpoint = endpoint;
     this.#mails = mails;

@@ -2,7 +2,7 @@ import { CompiledQuery, sql } from 'kysely';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { isPlatformTable } from '../points.ts';
 import { type Dialect, dialects, type TableColumn, type TableLayout } from './dialects.ts';
-import type { TableStore, Tables } from './store.ts';
+import type { RowsByTable, TableStore } from './store.ts';
 
 /**
  * Matches the tables that are never restored, because running instances keep their positions and leases in
@@ -48,7 +48,7 @@ export class SqlStore implements TableStore {
     );
   }
 
-  async snapshot(): Promise<Tables> {
+  async snapshot(): Promise<RowsByTable> {
     const own = this.#tables.filter(({ name }) => !isPlatformTable(name));
     const texts = await this.#select(own.map(this.#dialect.json));
     return Object.fromEntries(

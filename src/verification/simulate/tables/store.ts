@@ -1,11 +1,11 @@
-export type Row = Readonly<Record<string, unknown>>;
+export type TableRow = Readonly<Record<string, unknown>>;
 
 /** The application's rows as JSON data, by `<service>.<table>`. */
-export type Tables = Readonly<Record<string, readonly Row[]>>;
+export type RowsByTable = Readonly<Record<string, readonly TableRow[]>>;
 
 /** Stored state that the explorer compares. Its methods run in the client's simulated process. */
 export interface TableStore {
-  snapshot(): Promise<Tables>;
+  snapshot(): Promise<RowsByTable>;
   /**
    * Remembers the state, and returns a function that brings it back. That function resolves to false if it
    * could not, and the explorer then starts the system afresh.

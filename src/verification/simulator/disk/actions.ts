@@ -1,7 +1,7 @@
 import type { DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Lifetime } from '../timeline.ts';
+import type { EventOwner } from '../timeline.ts';
 import type { ProcessContext } from '../world.ts';
 import type { LockHolder } from './inode.ts';
 import type { DiskMedium } from './medium.ts';
@@ -17,10 +17,10 @@ export class DiskOperations implements LockHolder {
   readonly prng: Prng;
   readonly #process: ProcessContext;
   /** The machine's lifetime: an operation continues after the process that began it has ended. */
-  readonly #system: Lifetime;
+  readonly #system: EventOwner;
   #inFlight = 0;
 
-  constructor(process: ProcessContext, medium: DiskMedium, system: Lifetime) {
+  constructor(process: ProcessContext, medium: DiskMedium, system: EventOwner) {
     this.medium = medium;
     this.prng = process.world.diskPrng;
     this.#process = process;

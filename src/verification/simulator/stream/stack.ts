@@ -7,7 +7,7 @@ import type {
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { PacketEndpoint, PacketNetwork } from '../packets.ts';
-import type { Lifetime, Timeline } from '../timeline.ts';
+import type { EventOwner, VirtualTimeline } from '../timeline.ts';
 import { TcpEndpoint } from './endpoint.ts';
 import { describeSegment, noBytes, type TcpSegment } from './segment.ts';
 import type { EndpointServices, PostEvent } from './wire.ts';
@@ -21,7 +21,7 @@ export interface NetworkNode extends PacketEndpoint {
 
 /** State shared by all network stacks of a simulation. */
 export interface NetworkFabric {
-  readonly timeline: Timeline;
+  readonly timeline: VirtualTimeline;
   readonly packets: PacketNetwork;
   readonly prng: Prng;
   readonly nextConnection: () => number;
@@ -45,7 +45,7 @@ const portMax = 65535;
 export class TcpStack {
   readonly #internet: NetworkFabric;
   readonly #node: NetworkNode;
-  #system: Lifetime;
+  #system: EventOwner;
   readonly #bound = new Map<number, Bound>();
   readonly #endpoints = new Map<number, TcpEndpoint>();
   readonly #lingering: { readonly key: number; readonly untilUs: number }[] = [];
@@ -56,7 +56,7 @@ export class TcpStack {
   readonly #known = new Set<number>();
   #lastPort = firstEphemeralPort - 1;
 
-  constructor(internet: NetworkFabric, node: NetworkNode, system: Lifetime) {
+  constructor(internet: NetworkFabric, node: NetworkNode, system: EventOwner) {
     this.#internet = internet;
     this.#node = node;
     this.#system = system;
@@ -135,7 +135,7 @@ export class TcpStack {
     this.#lingering.length = 0;
   }
 
-  powerOn(system: Lifetime): void {
+  powerOn(system: EventOwner): void {
     this.#system = system;
   }
 

@@ -5,7 +5,7 @@ import { dirname, join, parse, sep } from 'node:path';
  * The real files, with a program's changes on top of them in a scratch folder. Each method takes an absolute
  * path, returns the one to use for it, and must be called outside the simulation.
  */
-export class Overlay {
+export class FileSystemOverlay {
   readonly #changed: string;
   /**
    * The folder of whiteouts: it has an empty file for each real file or folder that the program has removed.

@@ -2,11 +2,11 @@ import { EventEmitter } from 'node:events';
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { leave } from '../escapes.ts';
-import type { AnyFunction, Patches } from '../patch.ts';
-import { type Machine, runIn, type VirtualProcess } from '../process.ts';
+import { throwSimulationEscape } from '../escapes.ts';
+import type { AnyFunction, PatchSet } from '../patch.ts';
+import { type IsolatedMachine, runInThread, type VirtualProcess } from '../process.ts';
 import { fileHandle } from './file-handle.ts';
-import { Overlay } from './overlay.ts';
+import { FileSystemOverlay } from './overlay.ts';
 
 type Use = 'read' | 'write' | 'remove' | 'open';
 
@@ -35,7 +35,7 @@ const openFiles = new WeakMap<VirtualProcess, Set<number>>();
  * Lets a program read the real files, and sends what it writes to its scratch folder. An asynchronous call
  * is carried out at once, and its result is delivered as a scheduled event.
  */
-export function patchProgramFiles(patches: Patches): void {
+export function patchProgramFiles(patches: PatchSet): void {
   const replace = (target: object, name: string, make: (process: VirtualProcess) => AnyFunction): void =>
     patches.replace(target, name, (process, original) =>
       process.options.machine ? make(process) : original,
@@ -44,7 +44,7 @@ export function patchProgramFiles(patches: Patches): void {
   for (const [uses, names] of functions) {
     for (const name of names.split(' ')) {
       const now = (process: VirtualProcess, args: unknown[]): unknown =>
-        runIn(undefined, () => carryOut(process, name, uses, args));
+        runInThread(undefined, () => carryOut(process, name, uses, args));
       const later = (process: VirtualProcess, args: unknown[]): Promise<unknown> =>
         process.deliver(new Promise((done) => done(now(process, args))));
 
@@ -72,7 +72,7 @@ export function patchProgramFiles(patches: Patches): void {
   for (const realpath of [fs.realpath, fs.realpathSync]) replace(realpath, 'native', () => realpath);
   for (const name of refused) {
     const refuse = (process: VirtualProcess) => () =>
-      leave(process, `used fs.${name}`, 'use copyFile or mkdir');
+      throwSimulationEscape(process, `used fs.${name}`, 'use copyFile or mkdir');
     replace(fs, name, refuse);
     replace(fs, `${name}Sync`, refuse);
     replace(fs.promises, name, refuse);
@@ -88,8 +88,8 @@ function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], a
   const isOutput = (first === 1 || first === 2) && name !== 'fstat';
   if (isOutput) return writeOutput(process, second);
 
-  const { workingFolder, scratchFolder } = process.options.machine as Machine;
-  const overlay = new Overlay(scratchFolder);
+  const { workingFolder, scratchFolder } = process.options.machine as IsolatedMachine;
+  const overlay = new FileSystemOverlay(scratchFolder);
   const paths = uses.map((_, index) => absolutePath(workingFolder, args[index]));
   const [path] = paths;
   if (name === 'readdir' && path !== undefined) return overlay.list(path, (folder) => real(folder, second));

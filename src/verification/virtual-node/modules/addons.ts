@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
-import { LeftSimulation, leave } from '../escapes.ts';
+import { SimulationEscapeError, throwSimulationEscape } from '../escapes.ts';
 import { limits } from '../limits.ts';
 import type { AnyFunction } from '../patch.ts';
-import { currentProcess, runIn, type VirtualProcess } from '../process.ts';
-import { cached } from './compile.ts';
+import { currentProcess, runInThread, type VirtualProcess } from '../process.ts';
+import { getOrCompute } from './compile.ts';
 import { shallowCopy } from './scope.ts';
 
 /** Matches symbols that let a native addon access real data, which the simulation could not intercept. */
@@ -23,18 +23,18 @@ const reachesData = new Map<string, boolean>();
 /** An addon is loaded once. What it calls back or resolves is delivered as a scheduled event. */
 export function loadAddon(process: VirtualProcess, file: string): unknown {
   const isProgram = process.options.machine !== undefined;
-  if (isProgram && cached(reachesData, file, () => dataAccess.test(readFileSync(file, 'latin1')))) {
+  if (isProgram && getOrCompute(reachesData, file, () => dataAccess.test(readFileSync(file, 'latin1')))) {
     const instead = /query.engine/.test(file)
       ? 'use Prisma 7, or `engineType = "client"` with @prisma/adapter-pg'
       : 'use a driver that is written in JavaScript, such as pg';
-    leave(
+    throwSimulationEscape(
       process,
       `loaded ${basename(file)}, an addon that opens connections or databases itself`,
       instead,
     );
   }
 
-  const addon = cached(addons, file, () => {
+  const addon = getOrCompute(addons, file, () => {
     const real = createRequire(file)(file);
     if (typeof real !== 'object') return real;
 
@@ -51,9 +51,9 @@ export function loadAddon(process: VirtualProcess, file: string): unknown {
 function scheduled(native: AnyFunction, file: string): AnyFunction {
   const results = new Map<string, unknown>();
   const compute = (args: unknown[], work: () => unknown): unknown => {
-    if (!passwordHashes.test(file)) return runIn(undefined, work);
+    if (!passwordHashes.test(file)) return runInThread(undefined, work);
     if (results.size >= limits.passwordHashesMax) results.clear();
-    return cached(results, JSON.stringify(args), work);
+    return getOrCompute(results, JSON.stringify(args), work);
   };
 
   return new Proxy(native, {
@@ -67,7 +67,7 @@ function scheduled(native: AnyFunction, file: string): AnyFunction {
         return result instanceof Promise ? process.deliver(result) : result;
       }
 
-      const silent = new LeftSimulation(
+      const silent = new SimulationEscapeError(
         `gave ${basename(file)} a callback that it never called`,
         'turn it off',
       );

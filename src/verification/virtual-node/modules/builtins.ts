@@ -2,8 +2,8 @@ import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { Writable } from 'node:stream';
 import { types } from 'node:util';
-import { leave } from '../escapes.ts';
-import { runIn, type Thread } from '../process.ts';
+import { throwSimulationEscape } from '../escapes.ts';
+import { runInThread, type VirtualThread } from '../process.ts';
 import { shallowCopy } from './scope.ts';
 
 function SlowBuffer(size: number): Buffer {
@@ -33,12 +33,12 @@ const removed: Readonly<Record<string, object>> = {
  * One thread's view of Node's built-in modules. A package that monkey-patches one, as graceful-fs does,
  * patches only a copy.
  */
-export class Builtins {
-  readonly #thread: Thread;
+export class BuiltinModules {
+  readonly #thread: VirtualThread;
   readonly #modules: Map<string, unknown>;
 
   /** `replacements` has modules by their names without `node:`. */
-  constructor(thread: Thread, replacements: Readonly<Record<string, unknown>>) {
+  constructor(thread: VirtualThread, replacements: Readonly<Record<string, unknown>>) {
     this.#thread = thread;
     this.#modules = new Map(Object.entries(replacements));
 
@@ -60,13 +60,17 @@ export class Builtins {
   }
 
   #copy(name: string): unknown {
-    const real = runIn(undefined, () => globalThis.process.getBuiltinModule(`node:${name}`));
+    const real = runInThread(undefined, () => globalThis.process.getBuiltinModule(`node:${name}`));
     const { process } = this.#thread;
     if (typeof real !== 'object' || name === 'cluster') return real;
     if (process.options.machine === undefined) return shallowCopy(real);
 
     function DatabaseSync(): never {
-      return leave(process, 'opened a SQLite database', 'configure the program for PostgreSQL');
+      return throwSimulationEscape(
+        process,
+        'opened a SQLite database',
+        'configure the program for PostgreSQL',
+      );
     }
     return Object.assign(shallowCopy(real), name === 'sqlite' ? { DatabaseSync } : removed[name]);
   }
@@ -76,7 +80,7 @@ export class Builtins {
  * Creates a `process` object with its own listeners. For a standalone program it also has its own output and
  * no parent channel.
  */
-function ownProcess(thread: Thread): NodeJS.Process {
+function ownProcess(thread: VirtualThread): NodeJS.Process {
   const own = shallowCopy(process);
   const define = (name: string, value: unknown): void => {
     Object.defineProperty(own, name, { value, writable: true, configurable: true });

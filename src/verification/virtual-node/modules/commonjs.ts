@@ -1,9 +1,9 @@
 import NodeModule, { isBuiltin } from 'node:module';
 import { delimiter, dirname, extname, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type CompiledScript, cached, compile, compileScript } from './compile.ts';
+import { type CompiledScript, compileModuleFile, compileScript, getOrCompute } from './compile.ts';
 import { lowerHashCost } from './password-hashes.ts';
-import { type ModuleId, type Requirer, resolveRequire } from './toolchain.ts';
+import { type ModuleId, type RequiringModule, resolveRequire } from './toolchain.ts';
 
 /** What CommonJS needs from the rest of the loader. */
 export interface ScriptHost {
@@ -21,7 +21,7 @@ export interface ModuleApi {
   readonly _cache: Record<string, ScriptModule | undefined>;
   readonly _extensions: Record<string, Loader | undefined>;
   _nodeModulePaths(folder: string): string[];
-  _resolveFilename(request: string, parent?: Requirer, isMain?: boolean, options?: object): ModuleId;
+  _resolveFilename(request: string, parent?: RequiringModule, isMain?: boolean, options?: object): ModuleId;
   _load(request: string, parent?: ScriptModule, isMain?: boolean): unknown;
 }
 
@@ -38,9 +38,9 @@ class ScriptModule {
   exports: unknown = {};
   loaded = false;
   readonly children: ScriptModule[] = [];
-  readonly #loader: Scripts;
+  readonly #loader: CjsModuleLoader;
 
-  constructor(loader: Scripts, id: string, parent: ScriptModule | undefined) {
+  constructor(loader: CjsModuleLoader, id: string, parent: ScriptModule | undefined) {
     this.#loader = loader;
     this.id = id;
     this.filename = id;
@@ -59,7 +59,7 @@ class ScriptModule {
 }
 
 /** The scripts and JSON files of one thread. */
-export class Scripts {
+export class CjsModuleLoader {
   readonly api: ModuleApi;
   readonly nodePath = (process.env.NODE_PATH ?? '')
     .split(delimiter)
@@ -100,7 +100,7 @@ export class Scripts {
   }
 
   /** Also tries the extensions that a transpiler, such as ts-node, has registered. */
-  #resolve(request: string, parent?: Requirer, _isMain?: boolean, options?: object): ModuleId {
+  #resolve(request: string, parent?: RequiringModule, _isMain?: boolean, options?: object): ModuleId {
     try {
       return resolveFilename(request, parent, options);
     } catch (error) {
@@ -151,7 +151,7 @@ export class Scripts {
       return;
     }
 
-    const compiled = compile(file);
+    const compiled = compileModuleFile(file);
     if (compiled.format === 'json') module.exports = JSON.parse(compiled.text);
     if (compiled.format === 'commonjs') this.run(module, compiled);
     lowerHashCost(file, module.exports);
@@ -174,15 +174,15 @@ export class Scripts {
 }
 
 function searchPathsOf(folder: string): string[] {
-  return [...cached(searchPaths, folder, () => Reflect.get(NodeModule, '_nodeModulePaths')(folder))];
+  return [...getOrCompute(searchPaths, folder, () => Reflect.get(NodeModule, '_nodeModulePaths')(folder))];
 }
 
 function resolveFilename(
   request: string,
-  parent?: Requirer,
+  parent?: RequiringModule,
 
   options?: object,
 ): ModuleId {
   const key = `${parent?.filename}\0${request}\0${JSON.stringify(options)}`;
-  return cached(resolved, key, () => resolveRequire(request, parent, options));
+  return getOrCompute(resolved, key, () => resolveRequire(request, parent, options));
 }

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { compileFunction } from 'node:vm';
 import type { AnyFunction } from '../patch.ts';
-import { runIn } from '../process.ts';
+import { runInThread } from '../process.ts';
 import { scopeNames } from './scope.ts';
 import { type ModuleRequest, names, readModuleSource, readScriptSource } from './source.ts';
 import { type ModuleId, readJavaScript, resolveImport } from './toolchain.ts';
@@ -30,17 +30,18 @@ const compiledFiles = new Map<string, Compiled>();
 const resolvedImports = new Map<string, ModuleId>();
 
 /** Computes a value once, outside the simulation. */
-export function cached<T>(cache: Map<string, T>, key: string, compute: () => T): T {
-  if (!cache.has(key)) cache.set(key, runIn(undefined, compute));
+export function getOrCompute<T>(cache: Map<string, T>, key: string, compute: () => T): T {
+  if (!cache.has(key)) cache.set(key, runInThread(undefined, compute));
   return cache.get(key) as T;
 }
 
 export const importedId = (specifier: string, parentFile: string): ModuleId =>
-  cached(resolvedImports, `${dirname(parentFile)}\0${specifier}`, () =>
+  getOrCompute(resolvedImports, `${dirname(parentFile)}\0${specifier}`, () =>
     resolveImport(specifier, parentFile),
   );
 
-export const compile = (file: string): Compiled => cached(compiledFiles, file, () => compileFile(file));
+export const compileModuleFile = (file: string): Compiled =>
+  getOrCompute(compiledFiles, file, () => compileFile(file));
 
 function compileFile(file: string): Compiled {
   const { code, format } = readJavaScript(file);

@@ -3,14 +3,14 @@ import { pathToFileURL } from 'node:url';
 import { type CompiledModule, importedId } from './compile.ts';
 import type { ModuleId } from './toolchain.ts';
 
-export type Namespace = Readonly<Record<string, unknown>>;
+export type ModuleNamespace = Readonly<Record<string, unknown>>;
 
 /** What ES modules need from the rest of the loader. */
 export interface EsModuleHost {
   /** Returns undefined unless it is an ES module of this thread's own. */
   compiled(id: ModuleId): CompiledModule | undefined;
   /** Evaluates any other module, if that has not happened yet. */
-  foreignNamespace(id: ModuleId): Namespace;
+  foreignNamespace(id: ModuleId): ModuleNamespace;
   argumentsFor(file: string): unknown[];
 }
 
@@ -21,16 +21,16 @@ interface Instance {
   readonly compiled: CompiledModule;
   readonly body: Generator | AsyncGenerator;
   readonly exports: Map<string, Getter>;
-  namespace?: Namespace;
+  namespace?: ModuleNamespace;
   hasBegun: boolean;
   /** Set while it or one of its imports awaits at the top level. */
   pending?: Promise<unknown> | undefined;
   failure?: { readonly error: unknown };
 }
 
-export const urlOf = (id: ModuleId): string => (isAbsolute(id) ? pathToFileURL(id).href : id);
+export const moduleUrlOf = (id: ModuleId): string => (isAbsolute(id) ? pathToFileURL(id).href : id);
 
-export function namespaceOf(getters: Iterable<readonly [string, Getter]>): Namespace {
+export function createModuleNamespace(getters: Iterable<readonly [string, Getter]>): ModuleNamespace {
   const namespace = Object.create(null, { [Symbol.toStringTag]: { value: 'Module' } });
   for (const [name, get] of getters) {
     Object.defineProperty(namespace, name, { get, enumerable: true, configurable: true });
@@ -75,10 +75,10 @@ export class EsModules {
     }
   }
 
-  namespace(id: ModuleId): Namespace {
+  namespace(id: ModuleId): ModuleNamespace {
     const instance = this.#instanceOf(id);
     if (instance === undefined) return this.#host.foreignNamespace(id);
-    instance.namespace ??= namespaceOf(
+    instance.namespace ??= createModuleNamespace(
       [...this.#allExports(id, new Set())].sort(([a], [b]) => (a < b ? -1 : 1)),
     );
     return instance.namespace;
@@ -130,12 +130,12 @@ export class EsModules {
 
     const meta = {
       get url() {
-        return urlOf(id);
+        return moduleUrlOf(id);
       },
       filename: id,
       dirname: dirname(id),
       main: id === this.mainFile,
-      resolve: (specifier: string) => urlOf(importedId(String(specifier), id)),
+      resolve: (specifier: string) => moduleUrlOf(importedId(String(specifier), id)),
     };
     const declare = (getters: [string, Getter][]): void => {
       for (const [name, get] of getters) exports.set(name, get);

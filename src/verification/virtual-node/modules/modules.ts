@@ -5,14 +5,14 @@ import { fileURLToPath } from 'node:url';
 import { must } from '../../../foundation/std/index.ts';
 import { platformUrl } from '../escapes.ts';
 import { withOwnDispatcher } from '../http-clients.ts';
-import { currentThread, runIn } from '../process.ts';
+import { currentThread, runInThread } from '../process.ts';
 import { loadAddon } from './addons.ts';
-import { Builtins } from './builtins.ts';
-import { Scripts } from './commonjs.ts';
-import { type CompiledModule, compile, importedId } from './compile.ts';
-import { EsModules, type Namespace, namespaceOf, urlOf } from './es-modules.ts';
+import { BuiltinModules } from './builtins.ts';
+import { CjsModuleLoader } from './commonjs.ts';
+import { type CompiledModule, compileModuleFile, importedId } from './compile.ts';
+import { createModuleNamespace, EsModules, type ModuleNamespace, moduleUrlOf } from './es-modules.ts';
 import { LogTransport } from './log-transport.ts';
-import { createScope } from './scope.ts';
+import { createModuleScope } from './scope.ts';
 import { names } from './source.ts';
 import { useSourceMaps } from './source-maps.ts';
 import type { ModuleId } from './toolchain.ts';
@@ -28,25 +28,25 @@ const platformPackage =
 const threadStream = /[\\/]node_modules[\\/]thread-stream[\\/]index\.js$/;
 
 /** The modules that Node itself has loaded, for all processes. */
-const singletons = new Map<ModuleId, Namespace>();
+const singletons = new Map<ModuleId, ModuleNamespace>();
 
 /**
  * The modules of the current simulated thread. It evaluates its own copy of each, packages included, and so
  * loses their state in a crash. Only Holdfast is loaded once for all.
  */
-export class Modules {
+export class ThreadModuleLoader {
   readonly #thread = must(currentThread(), 'a simulated thread');
-  readonly #builtins: Builtins;
-  readonly #scripts: Scripts;
+  readonly #builtins: BuiltinModules;
+  readonly #scripts: CjsModuleLoader;
   readonly #modules: EsModules;
   readonly #scope: unknown[];
-  readonly #foreign = new Map<ModuleId, Namespace>();
+  readonly #foreign = new Map<ModuleId, ModuleNamespace>();
   readonly #entries = new Set<ModuleId>();
 
   /** `replacements` stand for modules of Node, by their names without `node:`. */
   constructor(replacements: Readonly<Record<string, unknown>> = {}) {
     const argumentsFor = (file: string): unknown[] => this.#argumentsFor(file);
-    this.#scripts = new Scripts({
+    this.#scripts = new CjsModuleLoader({
       argumentsFor,
       builtin: (id) => this.#builtins.get(id),
       foreignExports: (file) => this.#foreignExports(file),
@@ -56,8 +56,12 @@ export class Modules {
       compiled: (id) => this.#ownModule(id),
       foreignNamespace: (id) => this.#foreignNamespace(id),
     });
-    this.#builtins = new Builtins(this.#thread, { ...replacements, module: this.#scripts.api });
-    this.#scope = createScope(this.#thread, this.#builtins.get('process'), this.#builtins.get('console'));
+    this.#builtins = new BuiltinModules(this.#thread, { ...replacements, module: this.#scripts.api });
+    this.#scope = createModuleScope(
+      this.#thread,
+      this.#builtins.get('process'),
+      this.#builtins.get('console'),
+    );
 
     Object.assign(this.#builtins.get('process') as object, {
       dlopen: (module: { exports: unknown }, file: string) => {
@@ -67,7 +71,7 @@ export class Modules {
   }
 
   /** Evaluates this thread's copy of a module, even of one of Holdfast's. */
-  async load(url: string, { isMain = false } = {}): Promise<Namespace> {
+  async load(url: string, { isMain = false } = {}): Promise<ModuleNamespace> {
     const file = realpathSync(fileURLToPath(url));
     useSourceMaps();
     this.#entries.add(file);
@@ -81,7 +85,7 @@ export class Modules {
     else new this.#scripts.api(fromFile).require(specifier);
   }
 
-  async #import(id: ModuleId): Promise<Namespace> {
+  async #import(id: ModuleId): Promise<ModuleNamespace> {
     await this.#loadSingletons(id);
     await this.#modules.evaluate(id);
     return this.#modules.namespace(id);
@@ -94,7 +98,7 @@ export class Modules {
       if (singletons.has(id) || !this.#isSingleton(id)) continue;
 
       // Import outside any process, so that its top-level work does not belong to its first importer.
-      const loading = runIn(undefined, () => import(urlOf(id)));
+      const loading = runInThread(undefined, () => import(moduleUrlOf(id)));
       this.#thread.process.universe.scheduler.hold(loading.catch(() => {}));
       singletons.set(id, withOwnDispatcher(await loading));
     }
@@ -109,20 +113,24 @@ export class Modules {
 
   #ownModule(id: ModuleId): CompiledModule | undefined {
     if (isBuiltin(id) || id.endsWith('.node') || this.#isSingleton(id)) return undefined;
-    const compiled = compile(id);
+    const compiled = compileModuleFile(id);
     return compiled.format === 'module' ? compiled : undefined;
   }
 
-  #foreignNamespace(id: ModuleId): Namespace {
+  #foreignNamespace(id: ModuleId): ModuleNamespace {
     const known = this.#foreign.get(id) ?? (this.#isSingleton(id) ? singletons.get(id) : undefined);
     if (known !== undefined) return known;
 
-    const exports = this.#scripts.api._load(id, undefined, id === this.#modules.mainFile) as Namespace;
+    const exports = this.#scripts.api._load(
+      id,
+      undefined,
+      id === this.#modules.mainFile,
+    ) as ModuleNamespace;
     const keys = Object.getOwnPropertyNames(Object(exports));
     const getters = keys
       .filter((name) => isNamedExport(exports, name))
       .map((name) => [name, () => exports[name]] as const);
-    const namespace = namespaceOf([...getters, ['default', () => exports]]);
+    const namespace = createModuleNamespace([...getters, ['default', () => exports]]);
     this.#foreign.set(id, namespace);
     return namespace;
   }
@@ -131,7 +139,7 @@ export class Modules {
     if (file.endsWith('.node')) return { exports: loadAddon(this.#thread.process, file) };
     if (threadStream.test(file)) return { exports: LogTransport };
     if (this.#isSingleton(file)) {
-      return { exports: withOwnDispatcher(runIn(undefined, () => createRequire(file)(file))) };
+      return { exports: withOwnDispatcher(runInThread(undefined, () => createRequire(file)(file))) };
     }
     if (this.#ownModule(file) === undefined) return undefined;
 
@@ -145,7 +153,7 @@ export class Modules {
   }
 
   #argumentsFor(file: string): unknown[] {
-    const load = async (specifier: unknown): Promise<Namespace> =>
+    const load = async (specifier: unknown): Promise<ModuleNamespace> =>
       this.#import(importedId(String(specifier), file));
     // Some libraries hide `import()` from compilers inside a string of code, so evaluated code is rewritten
     // too.

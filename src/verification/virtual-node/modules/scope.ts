@@ -1,10 +1,10 @@
-import { currentThread, type Thread } from '../process.ts';
+import { currentThread, type VirtualThread } from '../process.ts';
 
 /** The global names that each thread has its own value for. */
 export const scopeNames = ['globalThis', 'global', 'Reflect', 'process', 'console'] as const;
 
 /** The globals that each thread has assigned. */
-const assigned = new WeakMap<Thread, object>();
+const assigned = new WeakMap<VirtualThread, object>();
 const redirected = new Set<PropertyKey>();
 
 /** A copy to which a package may add or assign without affecting other processes. */
@@ -15,7 +15,7 @@ export function shallowCopy<T extends object>(original: T): T {
 }
 
 /** Returns the values of `scopeNames`. `Reflect` is among them because decorators keep metadata on it. */
-export function createScope(thread: Thread, process: unknown, console: unknown): unknown[] {
+export function createModuleScope(thread: VirtualThread, process: unknown, console: unknown): unknown[] {
   const own: Record<PropertyKey, unknown> = Object.create(null);
   const isInherited = (key: PropertyKey): boolean =>
     redirected.has(key) ? Reflect.get(globalThis, key) !== undefined : key in globalThis;
@@ -57,7 +57,7 @@ function redirect(key: PropertyKey): void {
   redirected.add(key);
 
   let real: unknown = Reflect.get(globalThis, key);
-  const ownGlobals = (): object | undefined => assigned.get(currentThread() as Thread);
+  const ownGlobals = (): object | undefined => assigned.get(currentThread() as VirtualThread);
   Reflect.defineProperty(globalThis, key, {
     configurable: true,
     get() {

@@ -4,7 +4,7 @@ import { dirname, extname, join } from 'node:path';
 import {
   enableTypeScript,
   findSource,
-  isSource,
+  isSourceFile,
   loadThroughHooks,
   resolveThroughHooks,
   stripTypes,
@@ -18,7 +18,7 @@ import { mapStackFrames } from './source-maps.ts';
 export type ModuleId = string;
 
 /** The module that calls `require`. */
-export interface Requirer {
+export interface RequiringModule {
   readonly filename: string;
   readonly paths: readonly string[];
 }
@@ -30,30 +30,30 @@ export function resolveImport(specifier: string, parentFile: string): ModuleId {
 
 export function resolveRequire(
   specifier: string,
-  parent: Requirer | undefined,
+  parent: RequiringModule | undefined,
   options?: object,
 ): ModuleId {
   try {
     return Reflect.get(NodeModule, '_resolveFilename')(specifier, parent, false, options);
   } catch (error) {
     const from = parent?.filename ?? '';
-    const found = isSource(from) ? findSource(specifier, from) : undefined;
+    const found = isSourceFile(from) ? findSource(specifier, from) : undefined;
     if (found === undefined) throw error;
     return found;
   }
 }
 
-export interface JavaScript {
+export interface JavaScriptSource {
   readonly code: string;
   /** Undefined if only the file's syntax can tell. */
   readonly format: string | undefined;
 }
 
-export function readJavaScript(file: string): JavaScript {
+export function readJavaScript(file: string): JavaScriptSource {
   if (!existsSync(file)) {
     throw Object.assign(new Error(`Cannot find module '${file}'`), { code: 'ERR_MODULE_NOT_FOUND' });
   }
-  if (!isSource(file)) return { code: readText(file), format: declaredFormat(file) };
+  if (!isSourceFile(file)) return { code: readText(file), format: declaredFormat(file) };
 
   enableTypeScript();
   const { code, format } = loadThroughHooks(file);

@@ -3,7 +3,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { createSigningKey, KeySet, type TokenContent, TokenIssuer } from 'holdfast/identity';
 import { base64url, decodeJwt, UnsecuredJWT } from 'jose';
 import { issuerName, tokenAudience } from '../../tokens.ts';
-import { openKeys } from '../signing-keys.ts';
+import { openSigningKeys } from '../signing-keys.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const { clock } = host;
@@ -13,7 +13,7 @@ const lifetimeMs = 60_000;
 export async function forgedToken(place: DatabasePlace, content: Partial<TokenContent>): Promise<string> {
   const database = await openDatabase(place, { host });
   try {
-    const keys = await openKeys(database, clock);
+    const keys = await openSigningKeys(database, clock);
     const claims = { session: 0, user_type: 'customer' };
     return await keys.issue({ user: '1', audience: tokenAudience, lifetimeMs, claims, ...content });
   } finally {

@@ -1,18 +1,18 @@
 import { DistributedCache, type DistributedCacheOptions } from 'holdfast/cache';
 import type { ServiceContext } from 'holdfast/service';
-import type { ChangedUsers } from '../changed-users.ts';
+import type { UserChangeRepository } from '../changed-users.ts';
 import { limits } from '../limits.ts';
-import type { Person } from '../person.ts';
+import type { ChatUser } from '../person.ts';
 
-export type UserCache = DistributedCache<Person>;
+export type UserCache = DistributedCache<ChatUser>;
 
 /** Opens the cache of users. Hits are checked against the known changes, so shards need no invalidation. */
 export function openUserCache(
-  place: Pick<DistributedCacheOptions<Person>, 'redis' | 'shards'>,
-  changedUsers: Pick<ChangedUsers, 'isCurrent'>,
+  place: Pick<DistributedCacheOptions<ChatUser>, 'redis' | 'shards'>,
+  changedUsers: Pick<UserChangeRepository, 'isCurrent'>,
   { host, log }: Pick<ServiceContext, 'host' | 'log'>,
 ): Promise<UserCache> {
-  return DistributedCache.open<Person>({
+  return DistributedCache.open<ChatUser>({
     ...place,
     name: 'barbershop:user',
     clock: host.clock,

@@ -3,7 +3,7 @@ import { Field, Form, SubmitButton } from '../form.tsx';
 import { changePassword, signOut } from '../session/account.ts';
 import type { Session } from '../session/session.ts';
 import { Title } from '../title.tsx';
-import { Deletion } from './deletion.tsx';
+import { AccountDeletion } from './deletion.tsx';
 
 const types = { customer: 'Customer', employee: 'Barber', admin: 'Admin' } as const;
 
@@ -23,7 +23,7 @@ export function Account({ session }: { readonly session: Session }) {
           Sign out
         </button>
       </section>
-      <Deletion session={session} />
+      <AccountDeletion session={session} />
     </div>
   );
 }

@@ -5,17 +5,17 @@ import { deleteAccount } from '../session/account.ts';
 import { authenApi, gatewayApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { formatDay, formatTime } from '../times.ts';
-import { useAttempt } from '../use-attempt.ts';
-import { useLoaded } from '../use-loaded.ts';
+import { useAsyncAction } from '../use-attempt.ts';
+import { useAsyncValue } from '../use-loaded.ts';
 
 /** Deletes the account now or after a grace period, during which it can be kept. */
-export function Deletion({ session }: { readonly session: Session }) {
+export function AccountDeletion({ session }: { readonly session: Session }) {
   const [isAccepted, setAccepted] = useState(false);
   // Polls faster once the request is accepted, because its saga takes effect shortly afterwards.
   const refreshMs = isAccepted ? limits.deletionPollMs : limits.appointmentsRefreshMs;
-  const deletions = useLoaded(authenApi.deletions, refreshMs).value ?? [];
+  const deletions = useAsyncValue(authenApi.deletions, refreshMs).value ?? [];
   const [first] = deletions;
-  const [problem, attempt] = useAttempt();
+  const [problem, attempt] = useAsyncAction();
   const isPending = first !== undefined;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change shows that the request took effect.
   useEffect(() => setAccepted(false), [isPending]);
@@ -55,7 +55,7 @@ export function Deletion({ session }: { readonly session: Session }) {
 
 function Confirmation({ schedule }: { readonly schedule: (() => Promise<void>) | undefined }) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const [problem, attempt] = useAttempt();
+  const [problem, attempt] = useAsyncAction();
   const close = (): void => dialog.current?.close();
   return (
     <>

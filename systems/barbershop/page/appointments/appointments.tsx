@@ -8,8 +8,8 @@ import { bookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { formatDay, formatTime } from '../times.ts';
 import { Title } from '../title.tsx';
-import { useAttempt } from '../use-attempt.ts';
-import { useLoaded } from '../use-loaded.ts';
+import { useAsyncAction } from '../use-attempt.ts';
+import { useAsyncValue } from '../use-loaded.ts';
 import { fetchUserName } from './names.ts';
 
 const labels: Readonly<Record<Appointment['state'], string>> = {
@@ -31,7 +31,7 @@ const barberActions: Actions = {
 };
 
 export function Appointments({ session }: { readonly session: Session }) {
-  const loaded = useLoaded(bookingApi.appointments, limits.appointmentsRefreshMs);
+  const loaded = useAsyncValue(bookingApi.appointments, limits.appointmentsRefreshMs);
   const { value, reload } = loaded;
   const isBarber = session.userType === 'employee';
   return (
@@ -64,8 +64,8 @@ interface RowProps {
 function Row({ appointment, isBarber, changed }: RowProps) {
   const { id, state, price } = appointment;
   const otherId = isBarber ? appointment.customer_id : appointment.employee_id;
-  const name = useLoaded(useCallback(() => cachedNameOf(otherId), [otherId])).value;
-  const [problem, attempt] = useAttempt();
+  const name = useAsyncValue(useCallback(() => cachedNameOf(otherId), [otherId])).value;
+  const [problem, attempt] = useAsyncAction();
   const from = new Date(appointment.starts_at);
   const to = new Date(appointment.ends_at);
   const act = (action: Action) => attempt(() => bookingApi[action]({ id: `${id}` }).finally(changed));

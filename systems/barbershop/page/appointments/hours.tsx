@@ -5,7 +5,7 @@ import { Field, Form, SubmitButton } from '../form.tsx';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { Title } from '../title.tsx';
-import { useLoaded } from '../use-loaded.ts';
+import { useAsyncValue } from '../use-loaded.ts';
 
 const days = {
   mon: 'Monday',
@@ -18,7 +18,9 @@ const days = {
 };
 
 export function WorkingHours({ barberId }: { readonly barberId: number }) {
-  const loaded = useLoaded(useCallback(() => bookingApi.hours({ employee_id: `${barberId}` }), [barberId]));
+  const loaded = useAsyncValue(
+    useCallback(() => bookingApi.hours({ employee_id: `${barberId}` }), [barberId]),
+  );
   const hours = loaded.value;
   return (
     <div className="sheet hours">

@@ -5,13 +5,13 @@ import { LoadingPlaceholder, Notice } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { formatDay, formatTime } from '../times.ts';
 import { Title } from '../title.tsx';
-import { useAttempt } from '../use-attempt.ts';
-import { useLoaded } from '../use-loaded.ts';
+import { useAsyncAction } from '../use-attempt.ts';
+import { useAsyncValue } from '../use-loaded.ts';
 import { fetchUserName } from './names.ts';
 
 /** A customer picks a day, and one of the barber's free slots on it. */
 export function Booking({ barberId }: { readonly barberId: number }) {
-  const loaded = useLoaded(
+  const loaded = useAsyncValue(
     useCallback(
       () => Promise.all([fetchUserName(barberId), bookingApi.hours({ employee_id: `${barberId}` })]),
       [barberId],
@@ -51,11 +51,11 @@ export function Booking({ barberId }: { readonly barberId: number }) {
 }
 
 function Slots({ barberId, date }: { readonly barberId: number; readonly date: string }) {
-  const loaded = useLoaded(
+  const loaded = useAsyncValue(
     useCallback(() => bookingApi.slots({ employee_id: `${barberId}`, date }), [barberId, date]),
   );
   const [picked, setPicked] = useState('');
-  const [problem, attempt] = useAttempt();
+  const [problem, attempt] = useAsyncAction();
   if (loaded.value === undefined) return <LoadingPlaceholder what="the free times" loaded={loaded} />;
   const book = async (): Promise<void> => {
     await bookingApi.book({ employee_id: barberId, starts_at: picked }).finally(loaded.reload);

@@ -5,13 +5,13 @@ import { findOrStartChat } from '../chats/chats.ts';
 import { authenApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { Title } from '../title.tsx';
-import { useAttempt } from '../use-attempt.ts';
-import { useLoaded } from '../use-loaded.ts';
+import { useAsyncAction } from '../use-attempt.ts';
+import { useAsyncValue } from '../use-loaded.ts';
 import { BarberList, listBarbers } from './board.tsx';
 
 /** Lists the barbers, to chat with or to rate. */
 export function Barbers({ session }: { readonly session: Session }) {
-  const barbers = useLoaded(listBarbers);
+  const barbers = useAsyncValue(listBarbers);
   const isCustomer = session.userType === 'customer';
   return (
     <div className="sheet">
@@ -40,7 +40,7 @@ interface BarberActionsProps {
 function BarberActions({ barber, canChat, rated }: BarberActionsProps) {
   const [isRating, setRating] = useState(false);
   const [thanks, setThanks] = useState('');
-  const [problem, attempt] = useAttempt();
+  const [problem, attempt] = useAsyncAction();
   const rate = (stars: number): Promise<void> =>
     attempt(async () => {
       setThanks('');

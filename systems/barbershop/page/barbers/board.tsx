@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import type { Barber } from '../../contracts/authen.ts';
 import { LoadFailure, Notice } from '../notice.tsx';
 import { anonymousAuthenApi } from '../session/clients.ts';
-import { type LoadState, useLoaded } from '../use-loaded.ts';
+import { type LoadState, useAsyncValue } from '../use-loaded.ts';
 import { Stars } from './stars.tsx';
 
 /** Lists the barbers, best rated first. It needs no sign-in. */
@@ -16,7 +16,7 @@ export function BarberRatings() {
   return (
     <section className="board">
       <h2>Our barbers</h2>
-      <BarberList barbers={useLoaded(listBarbers)} />
+      <BarberList barbers={useAsyncValue(listBarbers)} />
     </section>
   );
 }

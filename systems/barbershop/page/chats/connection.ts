@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { chatApi } from '../session/clients.ts';
 import { errorCodeOf } from '../session/problems.ts';
-import { closeCodes, type Frame } from './wire.ts';
+import { type ChatServerFrame, closeCodes } from './wire.ts';
 
 export interface ConnectionOptions {
   readonly chatId: number;
@@ -9,14 +9,14 @@ export interface ConnectionOptions {
   /** The last message received. A new connection resumes after it. */
   readonly lastSeq: () => number;
   readonly opened: () => void;
-  readonly received: (frame: Frame) => void;
+  readonly received: (frame: ChatServerFrame) => void;
   readonly lost: () => void;
   /** Called when the chat no longer exists. */
   readonly ended: () => void;
 }
 
 /** A connection to a chat that reconnects until it is closed. */
-export class Connection {
+export class ChatConnection {
   readonly #options: ConnectionOptions;
   #socket: WebSocket | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -87,7 +87,7 @@ export class Connection {
     this.#socket = socket;
     socket.onopen = () => this.#options.opened();
     socket.onmessage = ({ data }) => {
-      const frame: Frame = JSON.parse(data);
+      const frame: ChatServerFrame = JSON.parse(data);
       // The reconnect delay is reset only by a normal frame, so that a rejected client keeps backing off.
       if (frame.type !== 'error') this.#delayMs = limits.reconnectMs;
       this.#options.received(frame);

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import { chatApi } from '../session/clients.ts';
 import { session } from '../session/session.ts';
 import { ObservableStore } from '../store.ts';
-import { Connection } from './connection.ts';
+import { ChatConnection } from './connection.ts';
 import {
   addUnsentMessage,
   markRefused,
@@ -10,7 +10,7 @@ import {
   type UnsentMessage,
   unsentMessagesOf,
 } from './outbox.ts';
-import { type Chat, type Frame, type Message, parseMessageFrame, shortName } from './wire.ts';
+import { type Chat, type ChatServerFrame, type Message, parseMessageFrame, shortName } from './wire.ts';
 
 export interface ConversationState {
   /** The loaded messages in order, without gaps. */
@@ -40,7 +40,7 @@ export class Conversation {
   readonly #userId = session.value?.userId;
   /** The members' names as they appear in messages. */
   readonly #names: string[];
-  #connection: Connection | undefined;
+  #connection: ChatConnection | undefined;
   #isLoadingOlder = false;
   #isClosed = false;
   #typedAtMs = 0;
@@ -72,7 +72,7 @@ export class Conversation {
       this.#timers.load = setTimeout(() => void this.load(), limits.reconnectMsMax);
       return;
     }
-    this.#connection = new Connection({
+    this.#connection = new ChatConnection({
       chatId: this.#chat.id,
       identifier: this.#chat.identifier,
       lastSeq: () => this.#lastSeq,
@@ -178,7 +178,7 @@ export class Conversation {
     }, limits.receiptMs);
   }
 
-  #onFrame(frame: Frame): void {
+  #onFrame(frame: ChatServerFrame): void {
     const isOther = 'user_id' in frame && frame.user_id !== this.#userId;
     if (frame.type === 'chat_message' && frame.seq !== undefined) this.#onMessage(frame);
     else if (frame.type === 'error' && frame.id !== undefined) markRefused(frame.id, frame.detail);
@@ -193,7 +193,7 @@ export class Conversation {
     }
   }
 
-  #onMessage(frame: Frame & { type: 'chat_message' }): void {
+  #onMessage(frame: ChatServerFrame & { type: 'chat_message' }): void {
     const message = parseMessageFrame(frame, this.#names);
     if (message.seq <= this.#lastSeq) return;
     const isOther = message.user_id !== this.#userId;

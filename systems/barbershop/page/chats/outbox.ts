@@ -1,5 +1,5 @@
 import { session } from '../session/session.ts';
-import { ObservableStore, readStored } from '../store.ts';
+import { ObservableStore, readLocalStorage } from '../store.ts';
 
 /**
  * An unacknowledged message. It is stored where a reload and other tabs find it. Its id makes it safe to send
@@ -14,7 +14,7 @@ export interface UnsentMessage {
 }
 
 const storageKey = (): string => `barbershop.outbox.${session.value?.userId}`;
-const read = (): readonly UnsentMessage[] => readStored(storageKey()) ?? [];
+const read = (): readonly UnsentMessage[] => readLocalStorage(storageKey()) ?? [];
 
 export const outbox: ObservableStore<readonly UnsentMessage[]> = new ObservableStore(read());
 

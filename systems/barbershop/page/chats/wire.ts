@@ -3,7 +3,7 @@ import type { Message } from '../../contracts/chat.ts';
 export type { ChatOverview as Chat, Message } from '../../contracts/chat.ts';
 
 /** A frame that the chat service sends over a WebSocket. */
-export type Frame =
+export type ChatServerFrame =
   | {
       readonly type: 'chat_message';
       readonly message: string;
@@ -20,7 +20,7 @@ export type Frame =
 
 /** Splits a text such as `Anna D. : Hello` into author and message. Names may contain a colon too. */
 export function parseMessageFrame(
-  frame: Frame & { readonly type: 'chat_message' },
+  frame: ChatServerFrame & { readonly type: 'chat_message' },
   names: readonly string[],
 ): Message {
   const { message, seq = 0, user_id, at, id } = frame;

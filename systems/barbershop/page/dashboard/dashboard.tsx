@@ -7,8 +7,8 @@ import { analyticsApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { formatDay, formatTime } from '../times.ts';
 import { Title } from '../title.tsx';
-import { useAttempt } from '../use-attempt.ts';
-import { type LoadState, useLoaded } from '../use-loaded.ts';
+import { useAsyncAction } from '../use-attempt.ts';
+import { type LoadState, useAsyncValue } from '../use-loaded.ts';
 import { Charts, type Series } from './chart.tsx';
 import { formatMetric, metricLabels, metricNames } from './columns.ts';
 import { BarberComparison, barberNameOf } from './comparison.tsx';
@@ -24,7 +24,7 @@ const daysAgo = (days: number): string =>
 /** An admin compares all barbers, and a barber sees their own statistics. */
 export function Dashboard({ session }: { readonly session: Session }) {
   const [range, setRange] = useState<Range>({ from: daysAgo(limits.dashboardDays - 1), to: daysAgo(0) });
-  const [problem, attempt] = useAttempt();
+  const [problem, attempt] = useAsyncAction();
   const isAdmin = session.userType === 'admin';
   const isValid = range.from.length === 10 && range.to.length === 10 && range.from <= range.to;
   return (
@@ -69,7 +69,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
     );
     return { ...report, range, charted, series };
   }, [range, chosen]);
-  const loaded = useLoaded(load, limits.dashboardRefreshMs);
+  const loaded = useAsyncValue(load, limits.dashboardRefreshMs);
   if (loaded.value === undefined) return <LoadingPlaceholder what="the statistics" loaded={loaded} />;
   const { barbers, series } = loaded.value;
   const charted = (chosen ?? loaded.value.charted).map((id) =>
@@ -109,7 +109,7 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
     const report = await reportOf(id, range);
     return { as_of: report?.as_of ?? null, report, range };
   }, [id, range]);
-  const loaded = useLoaded(load, limits.dashboardRefreshMs);
+  const loaded = useAsyncValue(load, limits.dashboardRefreshMs);
   if (loaded.value === undefined) return <LoadingPlaceholder what="your statistics" loaded={loaded} />;
   const { report } = loaded.value;
   if (report === null) return <Notice>Your statistics will be here in a moment.</Notice>;

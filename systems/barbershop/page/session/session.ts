@@ -1,4 +1,4 @@
-import { ObservableStore, readStored } from '../store.ts';
+import { ObservableStore, readLocalStorage } from '../store.ts';
 
 /**
  * The signed-in user. The session is stored where all tabs and a reload find it: a token lasts only minutes,
@@ -17,7 +17,7 @@ export interface Session {
 
 const key = 'barbershop.session';
 
-const read = (): Session | undefined => readStored(key);
+const read = (): Session | undefined => readLocalStorage(key);
 
 export const session: ObservableStore<Session | undefined> = new ObservableStore(read());
 

@@ -1,21 +1,27 @@
 import { until } from 'holdfast/service/testing';
 import { expect } from 'vitest';
-import { type Cluster, deleteKey, get, metadataOf, put } from '../../testing/cluster.ts';
-import type { Instance } from '../../testing/instance.ts';
+import {
+  deleteKey,
+  get,
+  type KvsTestCluster,
+  put,
+  responseCausalMetadataOf,
+} from '../../testing/cluster.ts';
+import type { KvsInstanceProcess } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
 /** One client that rotates through the replicas and tracks each key's expected, acknowledged value. */
 export class TrackingClient {
-  readonly #cluster: Cluster;
+  readonly #cluster: KvsTestCluster;
   readonly #values = new Map<string, unknown>();
   #metadata: unknown = null;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: KvsTestCluster) {
     this.#cluster = cluster;
   }
 
   /** Writes new values to the keys `<prefix>0`, `<prefix>1` and so on. */
-  async write(prefix: string, count: number, at: readonly Instance[]): Promise<void> {
+  async write(prefix: string, count: number, at: readonly KvsInstanceProcess[]): Promise<void> {
     for (let number = 0; number < count; number++) {
       const key = `${prefix}${number}`;
       const value = `${key} ${this.#values.size} ${String(this.#values.get(key) ?? '')}`.slice(0, 100);
@@ -24,7 +30,7 @@ export class TrackingClient {
     }
   }
 
-  async delete(prefix: string, count: number, at: readonly Instance[]): Promise<void> {
+  async delete(prefix: string, count: number, at: readonly KvsInstanceProcess[]): Promise<void> {
     for (let number = 0; number < count; number++) {
       const key = `${prefix}${number}`;
       await this.#until(at, number, (replica) => deleteKey(replica, key, this.#metadata));
@@ -33,7 +39,7 @@ export class TrackingClient {
   }
 
   /** Checks that every replica eventually accepts the client's causal token and has the expected values. */
-  async check(at: readonly Instance[] = this.#cluster.replicas): Promise<void> {
+  async check(at: readonly KvsInstanceProcess[] = this.#cluster.replicas): Promise<void> {
     for (const replica of at) {
       const covers = async () => (await get(replica, 'none', this.#metadata)).status === 404;
       await until(covers, `${replica.address} has caught up`, limits.waitMs);
@@ -44,17 +50,17 @@ export class TrackingClient {
   }
 
   async #until(
-    at: readonly Instance[],
+    at: readonly KvsInstanceProcess[],
     number: number,
-    ask: (replica: Instance) => ReturnType<typeof put>,
+    ask: (replica: KvsInstanceProcess) => ReturnType<typeof put>,
   ): Promise<void> {
-    const replica = at[number % at.length] as Instance;
+    const replica = at[number % at.length] as KvsInstanceProcess;
     await until(
       async () => {
         const told = await ask(replica);
         if (told.status === 503) return false;
         expect(told.status).toBeLessThan(300);
-        this.#metadata = metadataOf(told);
+        this.#metadata = responseCausalMetadataOf(told);
         return true;
       },
       'a write is taken',

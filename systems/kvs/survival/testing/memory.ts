@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Instance } from '../../testing/instance.ts';
+import type { KvsInstanceProcess } from '../../testing/instance.ts';
 
 /** Returns the resident memory of a replica's process in MiB, as Linux reports it. */
-export function residentMib({ address }: Instance): number {
+export function residentMib({ address }: KvsInstanceProcess): number {
   for (const pid of readdirSync('/proc')) {
     if (!/^\d+$/.test(pid) || !isProcessOf(pid, address)) continue;
     const kib = /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];

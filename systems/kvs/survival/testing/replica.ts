@@ -17,7 +17,7 @@ export interface ReplicaResponse {
 }
 
 /** A replica on a machine of a `Network`. Test requests reach it regardless of network faults. */
-export class Replica {
+export class ReplicaUnderTest {
   readonly address: string;
   readonly lines: string[] = [];
   readonly #machine: Machine;
@@ -126,6 +126,6 @@ export class Replica {
 }
 
 /** Returns the causal metadata of a `/kvs` response. */
-export function metadataOf({ body }: ReplicaResponse): unknown {
+export function responseCausalMetadataOf({ body }: ReplicaResponse): unknown {
   return body['causal-metadata'];
 }

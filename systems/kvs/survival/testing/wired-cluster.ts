@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { until } from 'holdfast/service/testing';
 import { Network } from 'holdfast/service/testing/netns';
-import { Replica } from './replica.ts';
+import { ReplicaUnderTest } from './replica.ts';
 
 const port = 8090;
 
 /** Replicas in separate network namespaces, whose links a test can take down. */
 export class NamespacedCluster {
   readonly network: Network;
-  readonly replicas: readonly Replica[];
+  readonly replicas: readonly ReplicaUnderTest[];
   readonly #folder: string;
 
   /** Resolves when every replica has a link to every other. */
@@ -38,11 +38,11 @@ export class NamespacedCluster {
     const view = network.machines.map(({ ip }) => `${ip}:${port}`).join(',');
     this.replicas = network.machines.map(
       (machine, index) =>
-        new Replica(machine, port, { VIEW: view, DATA_DIR: path.join(folder, String(index)) }),
+        new ReplicaUnderTest(machine, port, { VIEW: view, DATA_DIR: path.join(folder, String(index)) }),
     );
   }
 
-  others(replica: Replica): readonly Replica[] {
+  others(replica: ReplicaUnderTest): readonly ReplicaUnderTest[] {
     return this.replicas.filter((each) => each !== replica);
   }
 

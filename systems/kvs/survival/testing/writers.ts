@@ -1,7 +1,7 @@
 import net from 'node:net';
 import { setTimeout as pass } from 'node:timers/promises';
 import { type ServiceResponse, until } from 'holdfast/service/testing';
-import type { Instance } from '../../testing/instance.ts';
+import type { KvsInstanceProcess } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
 const againMs = 20;
@@ -13,14 +13,14 @@ const readEvery = 25;
  * Many connections that write unique keys as fast as responses arrive, and remember which writes were
  * acknowledged. They use little CPU, so that the replicas are the bottleneck.
  */
-export class Writers {
-  readonly #replicas: readonly Instance[];
+export class ConcurrentWriters {
+  readonly #replicas: readonly KvsInstanceProcess[];
   readonly #acknowledged: string[] = [];
   readonly #writers: readonly Promise<void>[];
   readonly #sockets = new Set<net.Socket>();
   #isOver = false;
 
-  constructor(replicas: readonly Instance[], connections: number) {
+  constructor(replicas: readonly KvsInstanceProcess[], connections: number) {
     this.#replicas = replicas;
     this.#writers = Array.from({ length: connections }, (_, number) => this.#run(number));
   }
@@ -45,7 +45,7 @@ export class Writers {
   }
 
   /** Returns the acknowledged keys that a replica lacks. */
-  async missingAt(replica: Instance): Promise<readonly string[]> {
+  async missingAt(replica: KvsInstanceProcess): Promise<readonly string[]> {
     const there = await keysOf(replica);
     const missing = this.#acknowledged.filter((key) => !there.has(key));
     for (let at = 0; at < this.#acknowledged.length; at += readEvery) {
@@ -57,7 +57,7 @@ export class Writers {
   }
 
   async #run(number: number): Promise<void> {
-    const { port } = this.#replicas[number % this.#replicas.length] as Instance;
+    const { port } = this.#replicas[number % this.#replicas.length] as KvsInstanceProcess;
     for (let life = 0; !this.#isOver; life++) {
       await this.#write(port, `w${number}.${life}`);
       await pass(againMs);
@@ -97,7 +97,7 @@ export class Writers {
   }
 }
 
-async function keysOf(replica: Instance): Promise<ReadonlySet<string>> {
+async function keysOf(replica: KvsInstanceProcess): Promise<ReadonlySet<string>> {
   const keys = new Set<string>();
   let after: string | null = null;
   do {

@@ -2,7 +2,7 @@ import { Prng } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { describeDecision, LedgerModel, randomOrder } from '../testing/model.ts';
-import { decodeEntry, encodeEntry, readSnapshotPart, snapshotOf } from '../wire.ts';
+import { createSnapshotSource, decodeEntry, encodeEntry, readSnapshotPart } from '../wire.ts';
 import type { Product, RequestId } from './entries.ts';
 import { type ReservationDecision, StockLedger } from './ledger.ts';
 import { quantityLeft } from './stock.ts';
@@ -23,7 +23,7 @@ const left = (ledger: StockLedger): number[] => ledger.stock.holdings.map(quanti
 
 /** Returns the whole state of a ledger as snapshot bytes. */
 function bytesOf(ledger: StockLedger): string[] {
-  const next = snapshotOf(ledger);
+  const next = createSnapshotSource(ledger);
   const parts: string[] = [];
   for (let part = next(); part !== undefined; part = next()) parts.push(Buffer.from(part).toString('hex'));
   return parts;

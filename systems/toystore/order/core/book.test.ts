@@ -1,17 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { digestOf } from '../digest.ts';
+import { idempotencyDigestOf } from '../digest.ts';
 import { limits } from '../limits.ts';
 import { OrderBook } from './book.ts';
-import { decodeRequestState, encodeCommand, type OrderBookCommand, type RequestState } from './commands.ts';
+import {
+  decodeRequestState,
+  encodeCommand,
+  type OrderBookCommand,
+  type PurchaseRequestState,
+} from './commands.ts';
 
-const keyOf = (number: number): string => digestOf(String(number));
+const keyOf = (number: number): string => idempotencyDigestOf(String(number));
 
 /** Applies commands to a book with consecutive log indexes. */
 class Reader {
   readonly book = new OrderBook();
   index = 0;
 
-  do(command: OrderBookCommand): RequestState {
+  do(command: OrderBookCommand): PurchaseRequestState {
     this.index += 1;
     return decodeRequestState(this.book.apply(encodeCommand(command), this.index));
   }
@@ -21,7 +26,7 @@ class Reader {
     return standing.kind === 'pending' ? standing.request : Number.NaN;
   }
 
-  accept(key: number, name = 'Tux', quantity = 1): RequestState {
+  accept(key: number, name = 'Tux', quantity = 1): PurchaseRequestState {
     return this.do({ kind: 'accepted', request: this.intent(key, name, quantity) });
   }
 }

@@ -4,11 +4,11 @@ import {
   encodeRequestState,
   type IdempotencyDigest,
   type OrderBookCommand,
-  type RequestState,
+  type PurchaseRequestState,
 } from './commands.ts';
-import { OrderKeys } from './order-keys.ts';
-import { type OrderList, Orders } from './orders.ts';
-import { type OpenRequest, readSnapshot, snapshotParts } from './snapshot.ts';
+import { OrderKeyIndex } from './order-keys.ts';
+import { type OrderList, OrderTable } from './orders.ts';
+import { readSnapshot, snapshotParts, type UnresolvedPurchase } from './snapshot.ts';
 
 /**
  * The order book: the state machine of every order replica. A purchase first commits an intent, whose log
@@ -21,10 +21,10 @@ import { type OpenRequest, readSnapshot, snapshotParts } from './snapshot.ts';
  * nothing below `settledBelow`.
  */
 export class OrderBook implements StateMachine {
-  #orders = new Orders();
-  #keys = new OrderKeys();
+  #orders = new OrderTable();
+  #keys = new OrderKeyIndex();
   /** By request, oldest first: pending ones, and abandoned ones until they are released. */
-  #open = new Map<number, OpenRequest>();
+  #open = new Map<number, UnresolvedPurchase>();
   /** The pending requests, by key. */
   #pending = new Map<IdempotencyDigest, number>();
   /** A request's id is this offset plus its intent's log index. The offset never decreases. */
@@ -36,7 +36,7 @@ export class OrderBook implements StateMachine {
     return this.#orders.list();
   }
 
-  get open(): Iterable<OpenRequest> {
+  get open(): Iterable<UnresolvedPurchase> {
     return this.#open.values();
   }
 
@@ -67,8 +67,8 @@ export class OrderBook implements StateMachine {
   }
 
   restore(parts: readonly Uint8Array[]): void {
-    this.#orders = new Orders();
-    this.#keys = new OrderKeys();
+    this.#orders = new OrderTable();
+    this.#keys = new OrderKeyIndex();
     this.#open = new Map();
     this.#pending = new Map();
     this.#offset = 0;
@@ -87,7 +87,7 @@ export class OrderBook implements StateMachine {
     });
   }
 
-  #take(command: OrderBookCommand, index: number): RequestState {
+  #take(command: OrderBookCommand, index: number): PurchaseRequestState {
     switch (command.kind) {
       case 'early-intent':
       case 'intent':
@@ -105,7 +105,10 @@ export class OrderBook implements StateMachine {
    * catalog would treat them as already handled. So an id is based on the intent's timestamp (`offset`), or
    * on its log position if the clock stalls or goes back.
    */
-  #addIntent(intent: Extract<OrderBookCommand, { key: IdempotencyDigest }>, index: number): RequestState {
+  #addIntent(
+    intent: Extract<OrderBookCommand, { key: IdempotencyDigest }>,
+    index: number,
+  ): PurchaseRequestState {
     const number = this.#keys.find(intent.key);
     if (number !== undefined) return { kind: 'accepted', number };
     const known = this.#pending.get(intent.key);
@@ -121,7 +124,7 @@ export class OrderBook implements StateMachine {
 
   #decide(
     command: Exclude<OrderBookCommand, { key: IdempotencyDigest } | { kind: 'released' }>,
-  ): RequestState {
+  ): PurchaseRequestState {
     const open = this.#open.get(command.request);
     if (open === undefined) return { kind: 'closed' };
     if (open.isAbandoned) return { kind: 'abandoned' };
@@ -137,7 +140,7 @@ export class OrderBook implements StateMachine {
     return { kind: 'accepted', number };
   }
 
-  #add(request: OpenRequest): void {
+  #add(request: UnresolvedPurchase): void {
     this.#open.set(request.request, request);
     if (!request.isAbandoned) this.#pending.set(request.key, request.request);
   }

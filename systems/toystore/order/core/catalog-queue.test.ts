@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { CatalogQueue } from './catalog-queue.ts';
+import { CatalogRequestQueue } from './catalog-queue.ts';
 import { Purchase, type PurchaseStage } from './purchase.ts';
 
 function purchase(stage: PurchaseStage): Purchase {
@@ -8,7 +8,7 @@ function purchase(stage: PurchaseStage): Purchase {
 }
 
 it('prioritizes taking stock without starving releases', () => {
-  const queue = new CatalogQueue();
+  const queue = new CatalogRequestQueue();
   queue.add(purchase('releasing'));
   const stages: (PurchaseStage | undefined)[] = [];
   for (let turn = 0; turn <= limits.takesBeforeRelease; turn++) {

@@ -6,7 +6,7 @@ import type { Purchase } from './purchase.ts';
  * one request and allows one more with each success, like TCP's slow start. Reservations go before releases,
  * but not indefinitely, because the catalog must remember every request since the oldest unreleased one.
  */
-export class CatalogQueue {
+export class CatalogRequestQueue {
   readonly #takes = new Set<Purchase>();
   readonly #releases = new Set<Purchase>();
   #size: number = limits.catalogInFlightMax;

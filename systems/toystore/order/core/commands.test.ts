@@ -6,7 +6,7 @@ import {
   encodeCommand,
   encodeRequestState,
   type OrderBookCommand,
-  type RequestState,
+  type PurchaseRequestState,
 } from './commands.ts';
 
 const key = '00112233445566778899aabbccddeeff';
@@ -25,7 +25,7 @@ const commands: readonly [OrderBookCommand, string][] = [
   [{ kind: 'released', request: 7 }, '0407'],
 ];
 
-const standings: readonly [RequestState, string][] = [
+const standings: readonly [PurchaseRequestState, string][] = [
   [{ kind: 'pending', request: 7 }, '0007'],
   [{ kind: 'accepted', number: 0 }, '0100'],
   [{ kind: 'refused', why: 'not-enough-stock' }, '0201'],

@@ -31,7 +31,7 @@ export type OrderBookCommand =
   | { readonly kind: 'released'; readonly request: number };
 
 /** The state of the request that a command refers to. */
-export type RequestState =
+export type PurchaseRequestState =
   | { readonly kind: 'pending'; readonly request: number }
   | { readonly kind: 'accepted'; readonly number: number }
   | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
@@ -70,14 +70,14 @@ export function decodeCommand(bytes: Uint8Array): OrderBookCommand {
 function readCommand(reader: ByteReader): OrderBookCommand {
   const kind = oneOf(commandKinds, reader.u8());
   if (kind === 'intent' || kind === 'early-intent') {
-    const key = readKey(reader);
+    const key = readIdempotencyDigest(reader);
     return { kind, key, name: reader.text(), quantity: reader.varint(), offset: reader.varint() };
   }
   const request = reader.varint();
   return kind === 'refused' ? { kind, request, why: oneOf(refusals, reader.u8()) } : { kind, request };
 }
 
-export function encodeRequestState(standing: RequestState): Uint8Array {
+export function encodeRequestState(standing: PurchaseRequestState): Uint8Array {
   writer.u8(standingKinds.indexOf(standing.kind));
   if (standing.kind === 'pending') writer.varint(standing.request);
   if (standing.kind === 'accepted') writer.varint(standing.number);
@@ -85,7 +85,7 @@ export function encodeRequestState(standing: RequestState): Uint8Array {
   return writer.take();
 }
 
-export function decodeRequestState(bytes: Uint8Array): RequestState {
+export function decodeRequestState(bytes: Uint8Array): PurchaseRequestState {
   const reader = new ByteReader(bytes);
   const kind = oneOf(standingKinds, reader.u8());
   if (kind === 'pending') return { kind, request: reader.varint() };
@@ -94,10 +94,10 @@ export function decodeRequestState(bytes: Uint8Array): RequestState {
   return { kind };
 }
 
-export const keyBytes = 16;
+export const idempotencyDigestBytes = 16;
 
-export function readKey(reader: ByteReader): IdempotencyDigest {
-  return Buffer.from(reader.view(keyBytes)).toString('hex');
+export function readIdempotencyDigest(reader: ByteReader): IdempotencyDigest {
+  return Buffer.from(reader.view(idempotencyDigestBytes)).toString('hex');
 }
 
 function oneOf<T>(kinds: readonly T[], number: number): T {

@@ -1,4 +1,9 @@
-import type { IdempotencyDigest, OrderBookCommand, PurchaseRefusal, RequestState } from './commands.ts';
+import type {
+  IdempotencyDigest,
+  OrderBookCommand,
+  PurchaseRefusal,
+  PurchaseRequestState,
+} from './commands.ts';
 
 /** The inputs of the purchase coordinator. Times are monotonic milliseconds of its host. */
 export type CoordinatorEvent = CoordinatorInput & { readonly nowMs: number };
@@ -28,7 +33,7 @@ export type CoordinatorInput =
   | { readonly type: 'tick' };
 
 export type ProposalOutcome =
-  | { readonly kind: 'applied'; readonly standing: RequestState }
+  | { readonly kind: 'applied'; readonly standing: PurchaseRequestState }
   /** The proposal was refused and had no effect. */
   | { readonly kind: 'refused'; readonly why: 'busy' | 'full' }
   /** Leadership was lost. The command may or may not take effect. */

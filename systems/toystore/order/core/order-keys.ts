@@ -1,6 +1,6 @@
 import { assert } from 'holdfast/std';
 import { limits } from '../limits.ts';
-import { type IdempotencyDigest, keyBytes } from './commands.ts';
+import { type IdempotencyDigest, idempotencyDigestBytes } from './commands.ts';
 
 const { pageOrders } = limits;
 
@@ -10,7 +10,7 @@ const { pageOrders } = limits;
  * already a digest, so its first digits serve as its hash. The table doubles when it is half full. This takes
  * 24 to 32 bytes per order, a quarter of what a Map of strings takes.
  */
-export class OrderKeys {
+export class OrderKeyIndex {
   readonly #keysKept: number;
   /** Keys by page number, undefined once evicted. Pages are append-only, so a snapshot can keep reading. */
   readonly #pages: (Uint8Array | undefined)[] = [];
@@ -26,7 +26,7 @@ export class OrderKeys {
   add(key: IdempotencyDigest, number: number): void {
     const at = number % pageOrders;
     if (at === 0) this.#turnPage();
-    this.#pageOf(number).set(Buffer.from(key, 'hex'), at * keyBytes);
+    this.#pageOf(number).set(Buffer.from(key, 'hex'), at * idempotencyDigestBytes);
     if (2 * ++this.#count > this.#places.length) this.#grow();
     this.#put(number);
   }
@@ -36,8 +36,8 @@ export class OrderKeys {
     for (let place = this.#homeOf(bytes, 0); ; place = this.#after(place)) {
       const number = (this.#places[place] as number) - 1;
       if (number < 0) return undefined;
-      const start = (number % pageOrders) * keyBytes;
-      if (bytes.compare(this.#pageOf(number), start, start + keyBytes) === 0) return number;
+      const start = (number % pageOrders) * idempotencyDigestBytes;
+      if (bytes.compare(this.#pageOf(number), start, start + idempotencyDigestBytes) === 0) return number;
     }
   }
 
@@ -52,7 +52,7 @@ export class OrderKeys {
   }
 
   #turnPage(): void {
-    this.#pages.push(new Uint8Array(pageOrders * keyBytes));
+    this.#pages.push(new Uint8Array(pageOrders * idempotencyDigestBytes));
     // Keep the page being filled and enough full ones.
     const oldest = this.#pages.length - 2 - Math.ceil(this.#keysKept / pageOrders);
     if (oldest < 0 || this.#pages[oldest] === undefined) return;
@@ -93,7 +93,7 @@ export class OrderKeys {
   }
 
   #homeOfOrder(number: number): number {
-    return this.#homeOf(this.#pageOf(number), (number % pageOrders) * keyBytes);
+    return this.#homeOf(this.#pageOf(number), (number % pageOrders) * idempotencyDigestBytes);
   }
 
   /** Uses the first three bytes, which can address every slot of the table. */

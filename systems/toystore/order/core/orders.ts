@@ -47,7 +47,7 @@ export class OrderList {
 }
 
 /** The orders by number: 12 bytes each. Names are kept once; there are only as many as there are products. */
-export class Orders {
+export class OrderTable {
   readonly #names: string[] = [];
   readonly #places = new Map<string, number>();
   readonly #pages: Page[] = [];

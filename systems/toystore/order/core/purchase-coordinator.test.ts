@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { digestOf } from '../digest.ts';
+import { idempotencyDigestOf } from '../digest.ts';
 import { limits } from '../limits.ts';
 import { PurchaseCoordinator } from './purchase-coordinator.ts';
 import { CoordinatorUnderTest } from './testing/scene.ts';
@@ -134,7 +134,7 @@ describe('a new leader', () => {
     scene.tick(1);
     scene.commit();
     expect(scene.news()).toBe('propose abandoned, release 1');
-    expect(scene.book.orderWith(digestOf('b'))).toBeUndefined();
+    expect(scene.book.orderWith(idempotencyDigestOf('b'))).toBeUndefined();
   });
 });
 

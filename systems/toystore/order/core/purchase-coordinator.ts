@@ -1,8 +1,8 @@
 import type { Core } from 'holdfast/std';
 import { limits } from '../limits.ts';
 import type { OrderBook } from './book.ts';
-import { CatalogQueue } from './catalog-queue.ts';
-import type { IdempotencyDigest, OrderBookCommand, RequestState } from './commands.ts';
+import { CatalogRequestQueue } from './catalog-queue.ts';
+import type { IdempotencyDigest, OrderBookCommand, PurchaseRequestState } from './commands.ts';
 import type {
   CatalogRequest,
   CatalogResult,
@@ -31,7 +31,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   /** Requests in flight, to the log and to the catalog. */
   readonly #proposed = new Map<number, Purchase>();
   readonly #inFlight = new Map<number, Purchase>();
-  #queue = new CatalogQueue();
+  #queue = new CatalogRequestQueue();
   #isLeading = false;
   #lastId = 0;
   #effects: CoordinatorEffect[] = [];
@@ -86,7 +86,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     }
     for (const each of [this.#purchases, this.#byKey, this.#byTicket, this.#proposed, this.#inFlight])
       each.clear();
-    this.#queue = new CatalogQueue();
+    this.#queue = new CatalogRequestQueue();
     this.#isLeading = false;
   }
 
@@ -163,7 +163,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     }
   }
 
-  #onApplied(purchase: Purchase, standing: RequestState, nowMs: number): void {
+  #onApplied(purchase: Purchase, standing: PurchaseRequestState, nowMs: number): void {
     switch (standing.kind) {
       case 'pending':
         purchase.request = standing.request;

@@ -1,5 +1,5 @@
 import type { IdempotencyDigest } from './commands.ts';
-import type { OpenRequest } from './snapshot.ts';
+import type { UnresolvedPurchase } from './snapshot.ts';
 
 /**
  * The stage of a purchase:
@@ -38,7 +38,7 @@ export class Purchase {
   mayBeAccepted = false;
 
   constructor(
-    { key, name, quantity, request }: Omit<OpenRequest, 'isAbandoned'>,
+    { key, name, quantity, request }: Omit<UnresolvedPurchase, 'isAbandoned'>,
     stage: PurchaseStage,
     nowMs: number,
   ) {

@@ -1,10 +1,10 @@
 import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 import { limits } from '../limits.ts';
-import { type IdempotencyDigest, keyBytes, readKey } from './commands.ts';
+import { type IdempotencyDigest, idempotencyDigestBytes, readIdempotencyDigest } from './commands.ts';
 import type { OrderList } from './orders.ts';
 
 /** A request that has no outcome yet, or that was abandoned and whose stock is not yet released. */
-export interface OpenRequest {
+export interface UnresolvedPurchase {
   readonly request: number;
   readonly key: IdempotencyDigest;
   readonly name: string;
@@ -13,11 +13,11 @@ export interface OpenRequest {
 }
 
 /** The contents of a book at one point in time. */
-export interface BookContents {
+export interface OrderBookSnapshot {
   /** See `OrderBook`; 0 when there was no request yet. */
   readonly offset: number;
   readonly lastRequest: number;
-  readonly open: readonly OpenRequest[];
+  readonly open: readonly UnresolvedPurchase[];
   readonly orders: OrderList;
   readonly names: readonly string[];
   /** The keys of each page of orders, or undefined where they were evicted. */
@@ -27,7 +27,7 @@ export interface BookContents {
 /** Receives the contents of a snapshot, in this order. */
 export interface SnapshotReader {
   began(offset: number, lastRequest: number): void;
-  opened(request: OpenRequest): void;
+  opened(request: UnresolvedPurchase): void;
   ordered(name: string, quantity: number, key: IdempotencyDigest | undefined): void;
 }
 
@@ -39,12 +39,19 @@ const { pageOrders, partRecords } = limits;
  * each page of orders. The contents cannot change meanwhile, because requests are replaced rather than
  * mutated, and orders are only appended.
  */
-export function snapshotParts(contents: BookContents): () => Uint8Array | undefined {
+export function snapshotParts(contents: OrderBookSnapshot): () => Uint8Array | undefined {
   const parts = partsOf(contents);
   return () => parts.next().value ?? undefined;
 }
 
-function* partsOf({ offset, lastRequest, open, orders, names, keys }: BookContents): Generator<Uint8Array> {
+function* partsOf({
+  offset,
+  lastRequest,
+  open,
+  orders,
+  names,
+  keys,
+}: OrderBookSnapshot): Generator<Uint8Array> {
   const writer = new ByteWriter();
   writer.u8(version);
   for (const number of [offset, lastRequest, names.length, open.length, orders.length])
@@ -92,7 +99,7 @@ function readNames(reader: ByteReader): string[] {
 
 function writeRequest(
   writer: ByteWriter,
-  { request, key, name, quantity, isAbandoned }: OpenRequest,
+  { request, key, name, quantity, isAbandoned }: UnresolvedPurchase,
 ): void {
   writer.varint(request);
   writer.bytes(Buffer.from(key, 'hex'));
@@ -105,7 +112,7 @@ function readRequests(reader: ByteReader, to: SnapshotReader): void {
   while (!reader.done) {
     to.opened({
       request: reader.varint(),
-      key: readKey(reader),
+      key: readIdempotencyDigest(reader),
       name: reader.text(),
       quantity: reader.varint(),
       isAbandoned: reader.u8() === 1,
@@ -124,8 +131,8 @@ function writeOrders(
   for (let number = from; number < end; number++) {
     writer.varint(orders.nameAt(number));
     writer.varint(orders.quantityAt(number));
-    const at = (number - from) * keyBytes;
-    if (keys !== undefined) writer.bytes(keys.subarray(at, at + keyBytes));
+    const at = (number - from) * idempotencyDigestBytes;
+    if (keys !== undefined) writer.bytes(keys.subarray(at, at + idempotencyDigestBytes));
   }
 }
 
@@ -135,6 +142,6 @@ function readOrders(reader: ByteReader, names: readonly string[], to: SnapshotRe
     const name = names[reader.varint()];
     if (name === undefined) throw new MalformedBytes('An order has a name that is not there.');
     const quantity = reader.varint();
-    to.ordered(name, quantity, hasKeys ? readKey(reader) : undefined);
+    to.ordered(name, quantity, hasKeys ? readIdempotencyDigest(reader) : undefined);
   }
 }

@@ -2,7 +2,7 @@ import type { Clock } from 'holdfast/host';
 import type { OrderBook } from '../core/book.ts';
 import { decodeCommand, type IdempotencyDigest, type OrderBookCommand } from '../core/commands.ts';
 import type { OrderResult } from '../core/events.ts';
-import { digestOf } from '../digest.ts';
+import { idempotencyDigestOf } from '../digest.ts';
 import type { OrderLog, PurchaseRequest } from '../order-replica.ts';
 
 /** A client that is waiting at a replica, as far as that replica can know. */
@@ -40,7 +40,7 @@ export class ReplicaChecker {
 
   /** Records a request. Call it before the replica receives the request. */
   asks({ key, timeoutMs = 0 }: PurchaseRequest): { told(answer: OrderResult): void; left(): void } {
-    const waiting = { key: digestOf(key), untilMs: this.#options.clock.nowMs() + timeoutMs };
+    const waiting = { key: idempotencyDigestOf(key), untilMs: this.#options.clock.nowMs() + timeoutMs };
     this.#waiting.add(waiting);
     const left = (): void => {
       this.#waiting.delete(waiting);

@@ -1,11 +1,11 @@
 import { must } from 'holdfast/std';
 import type { OrderBook } from '../core/book.ts';
-import { digestOf } from '../digest.ts';
+import { idempotencyDigestOf } from '../digest.ts';
 import type { Buyer } from './buyer.ts';
 import { initialStock, type OrderSimulation } from './schedule.ts';
 
 /** Returns the violations found at the end of a simulated run. */
-export function violationsOf(schedule: OrderSimulation): string[] {
+export function orderViolationsOf(schedule: OrderSimulation): string[] {
   const book = must(schedule.nodes[0], 'a replica').book;
   return [
     ...schedule.broken,
@@ -31,7 +31,7 @@ function buyerProblems(
   { key, name, quantity, told, isFirst, isFollowed }: Buyer,
   book: OrderBook,
 ): string[] {
-  const number = book.orderWith(digestOf(key));
+  const number = book.orderWith(idempotencyDigestOf(key));
   if (told === undefined) return [];
   if (told.kind !== 'accepted') {
     return number === undefined || isFollowed
@@ -49,7 +49,9 @@ function bookProblems({ nodes, buyers }: OrderSimulation): string[] {
   const [first, ...others] = nodes.map(({ book }) => book);
   const orders = must(first, 'a replica').orders.length;
   const keys = new Set(
-    buyers.map(({ key }) => first?.orderWith(digestOf(key))).filter((each) => each !== undefined),
+    buyers
+      .map(({ key }) => first?.orderWith(idempotencyDigestOf(key)))
+      .filter((each) => each !== undefined),
   );
   const isSame = others.every((other) => textOf(other) === textOf(must(first, 'a replica')));
   return [

@@ -5,7 +5,7 @@ const tenant = "nullif(current_setting('app.tenant', true), '')";
 const circumstances = `concat_ws(' ', session_user, current_user, current_schema(),
   current_setting('lock_timeout'), current_setting('enable_seqscan'), current_setting('TimeZone'))`;
 
-export const schemaFor = (role) => [
+export const schemaSqlForRole = (role) => [
   `CREATE TABLE notes (program INTEGER, what TEXT, tenant TEXT DEFAULT ${tenant},
     circumstances TEXT DEFAULT ${circumstances})`,
   'ALTER TABLE notes ENABLE ROW LEVEL SECURITY',
@@ -32,7 +32,7 @@ export const tablesSql = `SELECT (SELECT json_agg(notes ORDER BY notes::text) FR
   (SELECT count(*) FROM switches) AS switches, (SELECT total FROM totals)`;
 
 /** A step is SQL, `publish`, `throw`, `{ caught }` or `{ savepoint, isKept }`. */
-export function generateProgram(prng, id, role) {
+export function generateSqlProgram(prng, id, role) {
   const setting = () =>
     pick(prng, [
       `SET LOCAL ROLE ${role}`,
@@ -75,18 +75,18 @@ export function generateProgram(prng, id, role) {
 }
 
 /** `send` runs one statement, or publishes an event. */
-export async function runProgram(steps, send) {
+export async function runSqlProgram(steps, send) {
   for (const step of steps) {
     if (step === 'throw') throw new Error('The handler gave up.');
     if (typeof step === 'string') await send(step);
-    else if (step.caught) await runProgram([step.caught], send).catch(() => {});
+    else if (step.caught) await runSqlProgram([step.caught], send).catch(() => {});
     else await runInSavepoint(step, send);
   }
 }
 
 async function runInSavepoint({ savepoint, isKept }, send) {
   await send('SAVEPOINT part');
-  const [{ status }] = await Promise.allSettled([runProgram(savepoint, send)]);
+  const [{ status }] = await Promise.allSettled([runSqlProgram(savepoint, send)]);
   if (status === 'rejected' || !isKept) await send('ROLLBACK TO part');
   await send('RELEASE part');
 }

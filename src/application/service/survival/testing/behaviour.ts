@@ -1,9 +1,9 @@
 /** What an instance does with a request once it has read it. */
-export type Behaviour =
+export type InstanceBehaviour =
   | { readonly does: 'answer'; readonly status: number; readonly delayMs: number }
   /** Closes the connection with a reset. */
   | { readonly does: 'reset' };
 
-export function respondingWith(status: number, delayMs: number): Behaviour {
+export function respondingWith(status: number, delayMs: number): InstanceBehaviour {
   return { does: 'answer', status, delayMs };
 }

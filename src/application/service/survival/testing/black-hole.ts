@@ -1,8 +1,8 @@
 import { respondingWith } from './behaviour.ts';
-import { describeFailedCall, failuresOf, printResults, quantileMs, waitUnderLoad } from './figures.ts';
-import { Fleet } from './fleet.ts';
+import { describeFailedCall, failedSamplesOf, printResults, quantileMs, waitUnderLoad } from './figures.ts';
+import { InstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
-import { Load, type Sample } from './load.ts';
+import { type CallSample, LoadGenerator } from './load.ts';
 
 /** After this long, the hanging instance must no longer affect calls. */
 const settledMs = 3_000;
@@ -19,14 +19,14 @@ export interface BlackHoleOptions {
  * One of three instances accepts and never responds: its process is stopped. GETs and POSTs are made by two
  * callers, so that neither learns from the other's.
  */
-export async function blackHole({ begins, lastsMs, perS }: BlackHoleOptions) {
-  const fleet = await Fleet.start(3);
+export async function blackHoleScenario({ begins, lastsMs, perS }: BlackHoleOptions) {
+  const fleet = await InstanceFleet.start(3);
   try {
     const { service, first } = fleet;
     if (begins === 'cold') first.stop();
     let stoppedAtMs = epochMs();
-    const gets = new Load({ calls: fleet.openCalls(), service, perS });
-    const posts = new Load({ calls: fleet.openCalls(), service, perS, methodOf: () => 'POST' });
+    const gets = new LoadGenerator({ calls: fleet.openCalls(), service, perS });
+    const posts = new LoadGenerator({ calls: fleet.openCalls(), service, perS, methodOf: () => 'POST' });
     if (begins === 'warm') {
       await waitUnderLoad(warmUpMs);
       stoppedAtMs = epochMs();
@@ -45,23 +45,23 @@ export async function blackHole({ begins, lastsMs, perS }: BlackHoleOptions) {
 }
 
 function verdict(
-  fleet: Fleet,
+  fleet: InstanceFleet,
   circumstances: { readonly begins: string; readonly stoppedAtMs: number; readonly lateMs: number },
-  got: readonly Sample[],
-  posted: readonly Sample[],
+  got: readonly CallSample[],
+  posted: readonly CallSample[],
 ) {
   const { begins, stoppedAtMs, lateMs } = circumstances;
-  const isSettled = ({ startedAtMs }: Sample) => startedAtMs >= stoppedAtMs + settledMs;
+  const isSettled = ({ startedAtMs }: CallSample) => startedAtMs >= stoppedAtMs + settledMs;
   const settled = got.filter(isSettled);
   const since = got.filter(({ startedAtMs }) => startedAtMs >= stoppedAtMs);
   const timeouts = fleet.attempts().filter(({ instance, result, latencyMs, atMs }) => {
     const isHere = instance === fleet.first.id && result === 'timed-out';
     return isHere && atMs - latencyMs >= stoppedAtMs + settledMs;
   });
-  const postFailures = failuresOf(posted);
+  const postFailures = failedSamplesOf(posted);
   const lastFailureMs = Math.max(0, ...postFailures.map(({ startedAtMs }) => startedAtMs - stoppedAtMs));
   const figures = {
-    getFailures: failuresOf(got).map(describeFailedCall),
+    getFailures: failedSamplesOf(got).map(describeFailedCall),
     getsSettled: settled.length,
     /** The attempts, both GETs and POSTs, that began after the settling time and timed out. */
     timeoutsSettled: timeouts.length,

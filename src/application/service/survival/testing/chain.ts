@@ -2,8 +2,8 @@ import path from 'node:path';
 import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import { must } from '../../../../foundation/std/index.ts';
 import { type Calls, createCalls, fixedDiscovery, instanceAt } from '../../../../network/calls/index.ts';
-import { type Entry, epochMs, Ledger } from './ledger.ts';
-import { Program } from './program.ts';
+import { epochMs, RequestLedger, type RequestLedgerEntry } from './ledger.ts';
+import { IpcChildProcess } from './program.ts';
 import type { CallTransport, HandlingMode, Method } from './work-service.ts';
 
 const hopFile = path.join(import.meta.dirname, 'hop.ts');
@@ -21,14 +21,14 @@ export interface ChainRequest {
 }
 
 /** A -> B -> C -> D, found through a registry, all in processes of their own; and a client of A. */
-export class Chain {
-  readonly ledger = new Ledger();
-  readonly #programs: Program[] = [];
+export class ServiceChain {
+  readonly ledger = new RequestLedger();
+  readonly #programs: IpcChildProcess[] = [];
   #calls: Calls | undefined;
   #requests = 0;
 
-  static async start(): Promise<Chain> {
-    const chain = new Chain();
+  static async start(): Promise<ServiceChain> {
+    const chain = new ServiceChain();
     await chain.#start().catch(async (error) => {
       await chain.close();
       throw error;
@@ -58,8 +58,8 @@ export class Chain {
     });
   }
 
-  #run(file: string, env: Readonly<Record<string, string>>): Program {
-    const program = new Program(file, env);
+  #run(file: string, env: Readonly<Record<string, string>>): IpcChildProcess {
+    const program = new IpcChildProcess(file, env);
     this.#programs.push(program);
     return program;
   }
@@ -77,7 +77,7 @@ export class Chain {
   }
 
   /** Returns the ledger entries of a service's instances for one request, in order. */
-  notes(what: Entry['what'], service: string, id: string): Entry[] {
+  notes(what: RequestLedgerEntry['what'], service: string, id: string): RequestLedgerEntry[] {
     return this.ledger.entries().filter((entry) => {
       return entry.what === what && entry.id === id && entry.by.startsWith(`${service}-`);
     });

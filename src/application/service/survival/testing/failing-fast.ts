@@ -1,21 +1,21 @@
-import { type Behaviour, respondingWith } from './behaviour.ts';
+import { type InstanceBehaviour, respondingWith } from './behaviour.ts';
 import {
   describeFailedCall,
-  failuresOf,
+  failedSamplesOf,
   printResults,
   quantileMs,
-  until,
   waitUnderLoad,
+  waitUntil,
 } from './figures.ts';
-import { Fleet, type TimedEvent } from './fleet.ts';
+import { InstanceFleet, type TimedEvent } from './fleet.ts';
 import { epochMs } from './ledger.ts';
-import { Load, type Sample } from './load.ts';
+import { type CallSample, LoadGenerator } from './load.ts';
 
 /** The time before the instance starts failing, and the time that its caller then has to react. */
 const warmUpMs = 1_000;
 const settledMs = 2_000;
 
-const sick: Behaviour = respondingWith(500, 1);
+const sick: InstanceBehaviour = respondingWith(500, 1);
 
 export interface FailingFastOptions {
   /** The latency of the service's successful responses. */
@@ -26,9 +26,9 @@ export interface FailingFastOptions {
 
 /** One of three instances responds with 500 within a millisecond: it is the quickest of them. */
 export async function fastFailureScenario({ delayMs, lastsMs, perS }: FailingFastOptions) {
-  const fleet = await Fleet.start(3, respondingWith(200, delayMs));
+  const fleet = await InstanceFleet.start(3, respondingWith(200, delayMs));
   try {
-    const load = new Load({ calls: fleet.openCalls(), service: fleet.service, perS });
+    const load = new LoadGenerator({ calls: fleet.openCalls(), service: fleet.service, perS });
     await waitUnderLoad(warmUpMs);
     await fleet.first.behave(sick);
     await waitUnderLoad(settledMs);
@@ -41,7 +41,7 @@ export async function fastFailureScenario({ delayMs, lastsMs, perS }: FailingFas
       'its share of the attempts': `${(100 * share).toFixed(1)} %`,
       story: storyOf(fleet).join(' ') || 'none',
     });
-    return { failures: failuresOf(samples).map(describeFailedCall), calls: samples.length, share };
+    return { failures: failedSamplesOf(samples).map(describeFailedCall), calls: samples.length, share };
   } finally {
     await fleet.close();
   }
@@ -52,22 +52,22 @@ export async function fastFailureScenario({ delayMs, lastsMs, perS }: FailingFas
  * chosen despite its failure penalty. It is therefore ejected, and then healed.
  */
 export async function ejectionAndRecoveryScenario({ delayMs, perS }: Omit<FailingFastOptions, 'lastsMs'>) {
-  const fleet = await Fleet.start(3, respondingWith(200, delayMs));
+  const fleet = await InstanceFleet.start(3, respondingWith(200, delayMs));
   try {
     const { first } = fleet;
-    const load = new Load({ calls: fleet.openCalls(), service: fleet.service, perS });
+    const load = new LoadGenerator({ calls: fleet.openCalls(), service: fleet.service, perS });
     await waitUnderLoad(warmUpMs);
     await first.behave(sick);
     const sickAtMs = epochMs();
-    await until(() => own(fleet).some(isOf('ejected')), 'the failing instance is ejected');
+    await waitUntil(() => own(fleet).some(isOf('ejected')), 'the failing instance is ejected');
     const ejectedAtMs = epochMs();
     await first.behave(respondingWith(200, delayMs));
-    await until(() => own(fleet).some(isOf('restored')), 'the healed instance is restored');
+    await waitUntil(() => own(fleet).some(isOf('restored')), 'the healed instance is restored');
     const backAtMs = epochMs();
     const isBack = () => attemptsAt(fleet, backAtMs).length > 0;
-    await until(isBack, 'the healed instance gets calls again');
+    await waitUntil(isBack, 'the healed instance gets calls again');
     const samples = await load.stop();
-    const figures = { failures: failuresOf(samples).map(describeFailedCall), ...probation(fleet) };
+    const figures = { failures: failedSamplesOf(samples).map(describeFailedCall), ...probation(fleet) };
     printResults('an instance that fails is ejected and healed', {
       ...told(samples),
       'ejected after': `${Math.round(ejectedAtMs - sickAtMs)} ms`,
@@ -85,34 +85,34 @@ const isOf =
   (event: TimedEvent): boolean =>
     event.type === type;
 
-function told(samples: readonly Sample[]) {
+function told(samples: readonly CallSample[]) {
   return {
     GETs: samples.length,
-    failed: failuresOf(samples).length,
+    failed: failedSamplesOf(samples).length,
     p99: `${quantileMs(samples, 0.99)} ms`,
   };
 }
 
-function attemptsAt(fleet: Fleet, fromMs: number) {
+function attemptsAt(fleet: InstanceFleet, fromMs: number) {
   return fleet.attempts().filter(({ instance, atMs }) => instance === fleet.first.id && atMs >= fromMs);
 }
 
-function shareOf(fleet: Fleet, fromMs: number, toMs: number): number {
+function shareOf(fleet: InstanceFleet, fromMs: number, toMs: number): number {
   const all = fleet.attempts().filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
   return all.filter(({ instance }) => instance === fleet.first.id).length / all.length;
 }
 
 /** Returns the ejection events of the first instance, in order. */
-function storyOf(fleet: Fleet): string[] {
+function storyOf(fleet: InstanceFleet): string[] {
   return own(fleet).flatMap(({ type }) => (type === 'attempt-ended' ? [] : [type]));
 }
 
-function own(fleet: Fleet): TimedEvent[] {
+function own(fleet: InstanceFleet): TimedEvent[] {
   return fleet.events.filter((event) => 'instance' in event && event.instance === fleet.first.id);
 }
 
 /** Returns the attempts that began between the ejection of the first instance and its restoration. */
-function probation(fleet: Fleet) {
+function probation(fleet: InstanceFleet) {
   const events = own(fleet);
   const ejected = events.find(isOf('ejected'));
   const restored = events.findIndex(isOf('restored'));

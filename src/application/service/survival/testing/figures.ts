@@ -1,22 +1,29 @@
 import { limits } from './limits.ts';
-import type { Sample } from './load.ts';
+import type { CallSample } from './load.ts';
 
-export function failuresOf(samples: readonly Sample[]): Sample[] {
+export function failedSamplesOf(samples: readonly CallSample[]): CallSample[] {
   return samples.filter(({ status }) => status !== 200);
 }
 
-export function samplesWithMethod(samples: readonly Sample[], method: string): Sample[] {
+export function samplesWithMethod(samples: readonly CallSample[], method: string): CallSample[] {
   return samples.filter((sample) => sample.method === method);
 }
 
 /** Formats a failed call for the message of a failed test. */
-export function describeFailedCall({ id, method, startedAtMs, endedAtMs, status, error }: Sample): string {
+export function describeFailedCall({
+  id,
+  method,
+  startedAtMs,
+  endedAtMs,
+  status,
+  error,
+}: CallSample): string {
   const tookMs = Math.round(endedAtMs - startedAtMs);
   return `${method} ${id} after ${tookMs} ms: ${status ?? `${error?.code}: ${error?.message}`}`;
 }
 
 /** Returns a latency quantile in whole milliseconds, or 0 without samples. */
-export function quantileMs(samples: readonly Sample[], share: number): number {
+export function quantileMs(samples: readonly CallSample[], share: number): number {
   const sorted = samples.map((each) => each.endedAtMs - each.startedAtMs).sort((a, b) => a - b);
   return Math.round(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0);
 }
@@ -33,7 +40,7 @@ export async function waitUnderLoad(ms: number): Promise<void> {
 }
 
 /** Resolves once the condition holds, or fails with `what` on timeout. */
-export async function until(isSo: () => boolean, what: string): Promise<void> {
+export async function waitUntil(isSo: () => boolean, what: string): Promise<void> {
   const endsAtMs = performance.now() + limits.pollMsMax;
   while (!isSo()) {
     if (performance.now() > endsAtMs) throw new Error(`In vain, for ${limits.pollMsMax} ms: ${what}.`);

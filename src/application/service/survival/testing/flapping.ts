@@ -1,15 +1,15 @@
 import { respondingWith } from './behaviour.ts';
 import {
   describeFailedCall,
-  failuresOf,
+  failedSamplesOf,
   printResults,
   quantileMs,
   samplesWithMethod,
   waitUnderLoad,
 } from './figures.ts';
-import { Fleet } from './fleet.ts';
+import { InstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
-import { Load, type Sample } from './load.ts';
+import { type CallSample, LoadGenerator } from './load.ts';
 
 /** How long the instance stays down, and then up, in each cycle. */
 const pauseMs = 300;
@@ -33,11 +33,11 @@ export interface FlappingOptions {
 /** One of three instances is killed with -9 and comes back, again and again. */
 export async function flappingScenario(options: FlappingOptions) {
   const { perS, delayMs, balance } = options;
-  const fleet = await Fleet.start(3, respondingWith(200, delayMs));
+  const fleet = await InstanceFleet.start(3, respondingWith(200, delayMs));
   try {
     const { service, first } = fleet;
     const methodOf = (number: number) => (number % 3 === 2 ? 'POST' : 'GET');
-    const load = new Load({ calls: fleet.openCalls({ balance }), service, perS, methodOf });
+    const load = new LoadGenerator({ calls: fleet.openCalls({ balance }), service, perS, methodOf });
     const kills: Kill[] = [];
     while (kills.length < options.kills) {
       await waitUnderLoad(pauseMs);
@@ -53,7 +53,12 @@ export async function flappingScenario(options: FlappingOptions) {
   }
 }
 
-function verdict(fleet: Fleet, balance: string, samples: readonly Sample[], kills: readonly Kill[]) {
+function verdict(
+  fleet: InstanceFleet,
+  balance: string,
+  samples: readonly CallSample[],
+  kills: readonly Kill[],
+) {
   const gets = samplesWithMethod(samples, 'GET');
   const posts = samplesWithMethod(samples, 'POST');
   const cutOff = fleet.attempts().filter(({ result }) => result === 'error');
@@ -61,13 +66,13 @@ function verdict(fleet: Fleet, balance: string, samples: readonly Sample[], kill
     cutOff.some(({ atMs, error }) => {
       return error?.mayHaveExecuted === true && atMs >= kill.atMs && atMs <= kill.goneAtMs + newsMs;
     });
-  const failedPosts = failuresOf(posts);
-  const isOwed = (sample: Sample) => kills.some((kill) => wasInFlight(sample, kill, fleet.first.id));
+  const failedPosts = failedSamplesOf(posts);
+  const isOwed = (sample: CallSample) => kills.some((kill) => wasInFlight(sample, kill, fleet.first.id));
   const figures = {
     kills: kills.length,
     gets: gets.length,
     posts: posts.length,
-    getFailures: failuresOf(gets).map(describeFailedCall),
+    getFailures: failedSamplesOf(gets).map(describeFailedCall),
     postFailures: failedPosts.length,
     /** POSTs that failed although they were not in flight at the instance when it was killed. */
     postFailuresUnowed: failedPosts.filter((sample) => !isOwed(sample)).map(describeFailedCall),
@@ -87,7 +92,7 @@ function verdict(fleet: Fleet, balance: string, samples: readonly Sample[], kill
   return figures;
 }
 
-function wasInFlight({ startedAtMs, endedAtMs, error }: Sample, kill: Kill, id: string): boolean {
+function wasInFlight({ startedAtMs, endedAtMs, error }: CallSample, kill: Kill, id: string): boolean {
   const isCutOff = error?.code === 'unavailable' && error.mayHaveExecuted && error.message.includes(id);
   return isCutOff && startedAtMs <= kill.goneAtMs + newsMs && endedAtMs >= kill.atMs;
 }

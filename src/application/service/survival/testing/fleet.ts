@@ -9,9 +9,9 @@ import {
   type Instance,
   type UpstreamPolicy,
 } from '../../../../network/calls/index.ts';
-import { type Behaviour, respondingWith } from './behaviour.ts';
-import { epochMs, Ledger } from './ledger.ts';
-import { Program } from './program.ts';
+import { type InstanceBehaviour, respondingWith } from './behaviour.ts';
+import { epochMs, RequestLedger } from './ledger.ts';
+import { IpcChildProcess } from './program.ts';
 
 const file = path.join(import.meta.dirname, 'instance.ts');
 
@@ -21,12 +21,12 @@ export type TimedEvent = CallsEvent & { readonly atMs: number };
 export class InstanceProcess {
   readonly id: string;
   port = 0;
-  readonly #ledger: Ledger;
-  #behaviour: Behaviour;
-  #program: Program | undefined;
+  readonly #ledger: RequestLedger;
+  #behaviour: InstanceBehaviour;
+  #program: IpcChildProcess | undefined;
   #turn = 0;
 
-  constructor(id: string, ledger: Ledger, behaviour: Behaviour) {
+  constructor(id: string, ledger: RequestLedger, behaviour: InstanceBehaviour) {
     this.id = id;
     this.#ledger = ledger;
     this.#behaviour = behaviour;
@@ -40,11 +40,11 @@ export class InstanceProcess {
       PORT: String(this.port),
       BEHAVIOUR: JSON.stringify(this.#behaviour),
     };
-    this.#program = new Program(file, env);
+    this.#program = new IpcChildProcess(file, env);
     this.port = (await this.#program.heard(({ type }) => type === 'listening')).port as number;
   }
 
-  async behave(behaviour: Behaviour): Promise<void> {
+  async behave(behaviour: InstanceBehaviour): Promise<void> {
     this.#behaviour = behaviour;
     const turn = ++this.#turn;
     this.#running.tell({ turn, behaviour });
@@ -64,27 +64,30 @@ export class InstanceProcess {
     await this.#program?.kill();
   }
 
-  get #running(): Program {
+  get #running(): IpcChildProcess {
     return must(this.#program, 'running program');
   }
 }
 
 /** The instances of one service at fixed addresses, with a client for calling them. */
-export class Fleet {
+export class InstanceFleet {
   readonly service = 'subject';
-  readonly ledger = new Ledger();
+  readonly ledger = new RequestLedger();
   readonly instances: readonly InstanceProcess[];
   /** What `calls` reported, in order. */
   readonly events: TimedEvent[] = [];
   readonly #opened: Calls[] = [];
 
-  static async start(count: number, behaviour: Behaviour = respondingWith(200, 5)): Promise<Fleet> {
-    const fleet = new Fleet(count, behaviour);
+  static async start(
+    count: number,
+    behaviour: InstanceBehaviour = respondingWith(200, 5),
+  ): Promise<InstanceFleet> {
+    const fleet = new InstanceFleet(count, behaviour);
     await Promise.all(fleet.instances.map((each) => each.start()));
     return fleet;
   }
 
-  private constructor(count: number, behaviour: Behaviour) {
+  private constructor(count: number, behaviour: InstanceBehaviour) {
     this.instances = Array.from({ length: count }, (_, index) => {
       return new InstanceProcess(`subject-${index + 1}`, this.ledger, behaviour);
     });

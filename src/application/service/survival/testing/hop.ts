@@ -6,7 +6,7 @@ import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import { HoldfastError, must } from '../../../../foundation/std/index.ts';
 import { CallContext, currentContext } from '../../../../network/calls/index.ts';
 import { defineService, type ServiceContext, startService } from '../../index.ts';
-import { until } from './figures.ts';
+import { waitUntil } from './figures.ts';
 import { openLedgerWriter } from './ledger.ts';
 import {
   type CallTransport,
@@ -122,5 +122,5 @@ const knowsAll = ({ calls }: ServiceContext): boolean => {
   const [next] = calls.explain(NEXT);
   return next?.instances.length === Number(NEXT_COUNT);
 };
-if (NEXT !== '') await until(() => contexts.every(knowsAll), `${NAME} knows all of ${NEXT}`);
+if (NEXT !== '') await waitUntil(() => contexts.every(knowsAll), `${NAME} knows all of ${NEXT}`);
 process.send?.({ type: 'ready', ports });

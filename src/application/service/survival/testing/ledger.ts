@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 
 /** One process's record of an event in a request. */
-export interface Entry {
+export interface RequestLedgerEntry {
   /** `seen`: it arrived. `gone`: its caller disconnected before the response. `ended`: handling finished. */
   readonly what: 'seen' | 'gone' | 'ended';
   readonly by: string;
@@ -24,13 +24,13 @@ export function epochMs(): number {
 }
 
 /** Returns a function that writes entries synchronously, so that they survive kill -9. */
-export function openLedgerWriter(file: string): (entry: Omit<Entry, 'atMs'>) => void {
+export function openLedgerWriter(file: string): (entry: Omit<RequestLedgerEntry, 'atMs'>) => void {
   const descriptor = openSync(file, 'a');
   return (entry) => writeSync(descriptor, `${JSON.stringify({ ...entry, atMs: epochMs() })}\n`);
 }
 
 /** A file in which several processes record the requests that they receive. */
-export class Ledger {
+export class RequestLedger {
   readonly file: string;
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'holdfast-survival-'));
 
@@ -39,12 +39,12 @@ export class Ledger {
     writeFileSync(this.file, '');
   }
 
-  entries(): Entry[] {
+  entries(): RequestLedgerEntry[] {
     const lines = readFileSync(this.file, 'utf8').split('\n').slice(0, -1);
-    return lines.map((line) => JSON.parse(line) as Entry);
+    return lines.map((line) => JSON.parse(line) as RequestLedgerEntry);
   }
 
-  seen(): Entry[] {
+  seen(): RequestLedgerEntry[] {
     return this.entries().filter(({ what }) => what === 'seen');
   }
 

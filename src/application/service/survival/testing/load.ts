@@ -4,7 +4,7 @@ import { epochMs } from './ledger.ts';
 import { limits } from './limits.ts';
 
 /** One call, as its caller saw it. */
-export interface Sample {
+export interface CallSample {
   readonly id: string;
   readonly method: string;
   readonly startedAtMs: number;
@@ -30,8 +30,8 @@ export interface LoadOptions {
 let loads = 0;
 
 /** Makes calls at a fixed rate, regardless of earlier outcomes (an open loop), until it is stopped. */
-export class Load {
-  readonly samples: Sample[] = [];
+export class LoadGenerator {
+  readonly samples: CallSample[] = [];
   readonly startedAtMs = epochMs();
   sent = 0;
   /** The longest scheduling delay. It measures this process's stalls, which also affect its calls. */
@@ -49,7 +49,7 @@ export class Load {
   }
 
   /** Resolves when every call has ended. */
-  async stop(): Promise<readonly Sample[]> {
+  async stop(): Promise<readonly CallSample[]> {
     clearTimeout(this.#timer);
     this.#stoppedAtMs = epochMs();
     await Promise.all(this.#pending);

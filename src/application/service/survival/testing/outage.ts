@@ -1,14 +1,14 @@
 import {
   describeFailedCall,
-  failuresOf,
+  failedSamplesOf,
   printResults,
   quantileMs,
-  until,
   waitUnderLoad,
+  waitUntil,
 } from './figures.ts';
-import { Fleet } from './fleet.ts';
+import { InstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
-import { Load, type Sample } from './load.ts';
+import { type CallSample, LoadGenerator } from './load.ts';
 
 /** How long the load must keep succeeding after the first success. */
 const recoveredMs = 2_000;
@@ -21,12 +21,12 @@ export interface OutageOptions {
 }
 
 /** All three instances are killed; later one of them is back. */
-export async function outage({ downMs, perS }: OutageOptions) {
-  const fleet = await Fleet.start(3);
+export async function outageScenario({ downMs, perS }: OutageOptions) {
+  const fleet = await InstanceFleet.start(3);
   try {
     const { service, first } = fleet;
-    const load = new Load({ calls: fleet.openCalls(), service, perS });
-    await until(() => load.samples.length > 10, 'calls are answered');
+    const load = new LoadGenerator({ calls: fleet.openCalls(), service, perS });
+    await waitUntil(() => load.samples.length > 10, 'calls are answered');
     await Promise.all(fleet.instances.map((each) => each.kill()));
     const downAtMs = epochMs();
     await waitUnderLoad(downMs);
@@ -35,7 +35,7 @@ export async function outage({ downMs, perS }: OutageOptions) {
     const listensAtMs = epochMs();
     const hasSucceeded = () =>
       load.samples.some((each) => each.status === 200 && each.endedAtMs > endedAtMs);
-    await until(hasSucceeded, 'a call succeeds again');
+    await waitUntil(hasSucceeded, 'a call succeeds again');
     await waitUnderLoad(recoveredMs);
     return verdict(await load.stop(), { downAtMs, endedAtMs, listensAtMs });
   } finally {
@@ -51,21 +51,21 @@ interface Moments {
   readonly listensAtMs: number;
 }
 
-function verdict(samples: readonly Sample[], { downAtMs, endedAtMs, listensAtMs }: Moments) {
+function verdict(samples: readonly CallSample[], { downAtMs, endedAtMs, listensAtMs }: Moments) {
   const down = samples.filter((each) => each.startedAtMs > downAtMs + newsMs && each.endedAtMs < endedAtMs);
   const first = samples.find((each) => each.status === 200 && each.endedAtMs > endedAtMs);
   const firstAtMs = first?.endedAtMs ?? Number.NaN;
   const after = samples.filter(({ startedAtMs }) => startedAtMs > firstAtMs);
   const figures = {
     down,
-    downFailures: failuresOf(down),
+    downFailures: failedSamplesOf(down),
     downP99Ms: quantileMs(down, 0.99),
     /** Calls that failed as provably not executed. */
     downUnsent: down.filter(({ error }) => error?.code === 'unavailable' && !error.mayHaveExecuted),
     sentences: [...new Set(down.map(({ error }) => error?.message.replace(/\d+/g, 'N') ?? ''))],
     firstSuccessMs: Math.round(firstAtMs - listensAtMs),
     after: after.length,
-    afterFailures: failuresOf(after).map(describeFailedCall),
+    afterFailures: failedSamplesOf(after).map(describeFailedCall),
   };
   printResults('all instances away, then one back', {
     'calls meanwhile': down.length,

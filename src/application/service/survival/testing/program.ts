@@ -4,16 +4,16 @@ import { createInterface } from 'node:readline';
 import { limits } from './limits.ts';
 
 /** A message from a program to its parent, such as `{ type: 'state', state: 'ready', port: 8080 }`. */
-export interface Message {
+export interface IpcMessage {
   readonly type: string;
   readonly [field: string]: unknown;
 }
 
 /** A child process that is controlled through IPC messages. It exits when its parent is gone. */
-export class Program {
+export class IpcChildProcess {
   readonly #child: ChildProcess;
   readonly #name: string;
-  readonly #messages: Message[] = [];
+  readonly #messages: IpcMessage[] = [];
   readonly #lastLines: string[] = [];
   readonly #news = new EventEmitter();
 
@@ -24,7 +24,7 @@ export class Program {
     // The rest of the environment is withheld, so that no key or address reaches the program by accident.
     this.#child = fork(file, [], { env: { PATH, HOME, ...cache, ...env }, execArgv: [], silent: true });
     this.#child.on('message', (message) => {
-      this.#messages.push(message as Message);
+      this.#messages.push(message as IpcMessage);
       this.#news.emit('news');
     });
     this.#child.once('exit', () => this.#news.emit('news'));
@@ -45,7 +45,7 @@ export class Program {
   }
 
   /** Resolves to the first matching message, whether it has already arrived or not. */
-  async heard(isMeant: (message: Message) => boolean): Promise<Message> {
+  async heard(isMeant: (message: IpcMessage) => boolean): Promise<IpcMessage> {
     const signal = AbortSignal.timeout(limits.messageWaitMs);
     for (;;) {
       const found = this.#messages.find(isMeant);

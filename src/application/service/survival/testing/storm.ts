@@ -1,12 +1,12 @@
-import { type Behaviour, respondingWith } from './behaviour.ts';
+import { type InstanceBehaviour, respondingWith } from './behaviour.ts';
 import { printResults, quantileMs, waitUnderLoad } from './figures.ts';
-import { Fleet } from './fleet.ts';
+import { InstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
-import { Load } from './load.ts';
+import { LoadGenerator } from './load.ts';
 
 export type StormFailure = 'answers 503' | 'resets after reading' | 'is not listening';
 
-const behaviours: Readonly<Record<StormFailure, Behaviour | undefined>> = {
+const behaviours: Readonly<Record<StormFailure, InstanceBehaviour | undefined>> = {
   'answers 503': respondingWith(503, 0),
   'resets after reading': { does: 'reset' },
   'is not listening': undefined,
@@ -28,10 +28,15 @@ export interface StormOptions {
 /** All instances of a service fail in the same way under constant load. */
 export async function failureStormScenario({ trouble, lastsMs, perS }: StormOptions) {
   const behaviour = behaviours[trouble];
-  const fleet = await Fleet.start(3, behaviour);
+  const fleet = await InstanceFleet.start(3, behaviour);
   try {
     if (behaviour === undefined) await Promise.all(fleet.instances.map((each) => each.kill()));
-    const load = new Load({ calls: fleet.openCalls(), service: fleet.service, perS, inFlightMax: 128 });
+    const load = new LoadGenerator({
+      calls: fleet.openCalls(),
+      service: fleet.service,
+      perS,
+      inFlightMax: 128,
+    });
     await waitUnderLoad(lastsMs);
     const samples = await load.stop();
     // This includes the time until the last retry.

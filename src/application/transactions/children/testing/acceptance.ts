@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { HoldfastError } from '../../../../foundation/std/index.ts';
 import { defineSaga, withDates } from '../../index.ts';
-import { openStage } from '../../testing/stage.ts';
+import { openTransactionFixture } from '../../testing/stage.ts';
 
 const migrations = ['CREATE TABLE effects (id {id}, what TEXT)'];
 const range = (count) => [...Array(count).keys()];
@@ -25,7 +25,7 @@ const parentOf = (saga, options) =>
 /** Tests `each`, `repeat` and `child` on a database engine. */
 export function childrenAcceptance(newPlace) {
   async function open(parent, others) {
-    const start = await openStage(newPlace, ['shop']);
+    const start = await openTransactionFixture(newPlace, ['shop']);
     const startWith = (more) => start('shop', { migrations, transactions: { parent, ...others }, ...more });
     const shop = await startWith();
     const rowsOf = (table) => shop.database.selectFrom(table).selectAll().orderBy('id').execute();

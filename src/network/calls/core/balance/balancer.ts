@@ -1,4 +1,4 @@
-import type { Endpoint } from '../endpoint.ts';
+import type { UpstreamEndpoint } from '../endpoint.ts';
 
 /**
  * Chooses an instance. An endpoint's `appetite` is its effective weight, after slow start and failures.
@@ -6,7 +6,7 @@ import type { Endpoint } from '../endpoint.ts';
  */
 export interface Balancer {
   /** Receives all instances that may be chosen from now on, before any `pick` among them. */
-  know(endpoints: readonly Endpoint[]): void;
+  know(endpoints: readonly UpstreamEndpoint[]): void;
   /** Chooses one of at least one candidate, and may record the choice. `key` is the call's hash key. */
-  pick(candidates: readonly Endpoint[], nowMs: number, key: string | undefined): Endpoint;
+  pick(candidates: readonly UpstreamEndpoint[], nowMs: number, key: string | undefined): UpstreamEndpoint;
 }

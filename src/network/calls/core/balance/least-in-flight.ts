@@ -1,5 +1,5 @@
 import { must, type Prng } from '../../../../foundation/std/index.ts';
-import type { Endpoint } from '../endpoint.ts';
+import type { UpstreamEndpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
 /**
@@ -16,7 +16,7 @@ export class LeastInFlight implements Balancer {
 
   know(): void {}
 
-  pick(candidates: readonly Endpoint[], nowMs: number): Endpoint {
+  pick(candidates: readonly UpstreamEndpoint[], nowMs: number): UpstreamEndpoint {
     let least = must(candidates[0], 'candidate');
     let leastLoad = Number.POSITIVE_INFINITY;
     let equals = 0;

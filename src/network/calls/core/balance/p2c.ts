@@ -1,5 +1,5 @@
 import { must, type Prng } from '../../../../foundation/std/index.ts';
-import type { Endpoint } from '../endpoint.ts';
+import type { UpstreamEndpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
 /** The number of draws after which an instance is accepted despite a low effective weight. */
@@ -19,7 +19,7 @@ export class PowerOfTwoChoices implements Balancer {
 
   know(): void {}
 
-  pick(candidates: readonly Endpoint[], nowMs: number): Endpoint {
+  pick(candidates: readonly UpstreamEndpoint[], nowMs: number): UpstreamEndpoint {
     const count = candidates.length;
     if (count === 1) return must(candidates[0], 'candidate');
     const first = this.#draw(candidates, nowMs, -1);
@@ -33,7 +33,7 @@ export class PowerOfTwoChoices implements Balancer {
   }
 
   /** The index of a candidate other than `besides`. */
-  #draw(candidates: readonly Endpoint[], nowMs: number, besides: number): number {
+  #draw(candidates: readonly UpstreamEndpoint[], nowMs: number, besides: number): number {
     const count = candidates.length;
     for (let draw = 1; ; draw++) {
       const index =

@@ -8,17 +8,17 @@ import {
   TestUpstream,
   testInstances,
 } from '../../testing/upstream.ts';
-import type { Endpoint } from '../endpoint.ts';
+import type { UpstreamEndpoint } from '../endpoint.ts';
 import { RingHash } from './ring-hash.ts';
 import { RoundRobin } from './round-robin.ts';
 
 const keys = Array.from({ length: 4_000 }, (_, index) => `user:${index}`);
 const fresh = (): RingHash => new RingHash(new RoundRobin(0));
-const placesOf = (ring: RingHash, candidates: readonly Endpoint[]): string[] =>
+const placesOf = (ring: RingHash, candidates: readonly UpstreamEndpoint[]): string[] =>
   keys.map((key) => ring.pick(candidates, 0, key).instance.id);
 const five = { a1: 1, a2: 1, a3: 1, a4: 1, a5: 1 };
 
-function known(shares: Readonly<Record<string, number>>): [RingHash, Endpoint[]] {
+function known(shares: Readonly<Record<string, number>>): [RingHash, UpstreamEndpoint[]] {
   const ring = fresh();
   const candidates = testEndpoints(shares);
   ring.know(candidates);

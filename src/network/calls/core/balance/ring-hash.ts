@@ -1,6 +1,6 @@
 import { HashRing, must } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
-import type { Endpoint } from '../endpoint.ts';
+import type { UpstreamEndpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
 /**
@@ -11,7 +11,7 @@ import type { Balancer } from './balancer.ts';
  */
 export class RingHash implements Balancer {
   readonly #ring = new HashRing();
-  readonly #endpoints = new Map<string, Endpoint>();
+  readonly #endpoints = new Map<string, UpstreamEndpoint>();
   readonly #others: Balancer;
 
   constructor(others: Balancer) {
@@ -19,14 +19,14 @@ export class RingHash implements Balancer {
   }
 
   /** Uses absolute weights, not shares, so that other instances joining or leaving do not move a key. */
-  know(endpoints: readonly Endpoint[]): void {
+  know(endpoints: readonly UpstreamEndpoint[]): void {
     this.#others.know(endpoints);
     this.#endpoints.clear();
     for (const endpoint of endpoints) this.#endpoints.set(endpoint.instance.id, endpoint);
     this.#ring.set(new Map(endpoints.map(({ instance: { id, weight } }) => [id, weight])));
   }
 
-  pick(candidates: readonly Endpoint[], nowMs: number, key: string | undefined): Endpoint {
+  pick(candidates: readonly UpstreamEndpoint[], nowMs: number, key: string | undefined): UpstreamEndpoint {
     if (key === undefined) return this.#others.pick(candidates, nowMs, key);
     let load = 1;
     let shares = 0;
@@ -34,7 +34,7 @@ export class RingHash implements Balancer {
       load += inFlight + streams;
       shares += share;
     }
-    let first: Endpoint | undefined;
+    let first: UpstreamEndpoint | undefined;
     for (const id of this.#ring.from(key)) {
       const endpoint = must(this.#endpoints.get(id), 'instance on the ring');
       if (!candidates.includes(endpoint)) continue;

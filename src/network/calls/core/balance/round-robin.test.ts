@@ -1,14 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
 import { TestUpstream, targetInLine, testInstance } from '../../testing/upstream.ts';
-import type { Endpoint } from '../endpoint.ts';
+import type { UpstreamEndpoint } from '../endpoint.ts';
 import { RoundRobin } from './round-robin.ts';
 
-function picksOf(balancer: RoundRobin, candidates: readonly Endpoint[], count: number, nowMs = 0): string {
+function picksOf(
+  balancer: RoundRobin,
+  candidates: readonly UpstreamEndpoint[],
+  count: number,
+  nowMs = 0,
+): string {
   return Array.from({ length: count }, () => balancer.pick(candidates, nowMs).instance.id).join(' ');
 }
 
-function among(shares: Readonly<Record<string, number>>, start = 0): [RoundRobin, Endpoint[]] {
+function among(shares: Readonly<Record<string, number>>, start = 0): [RoundRobin, UpstreamEndpoint[]] {
   const balancer = new RoundRobin(start);
   const candidates = testEndpoints(shares);
   balancer.know(candidates);

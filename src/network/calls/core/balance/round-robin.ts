@@ -1,5 +1,5 @@
 import { must } from '../../../../foundation/std/index.ts';
-import type { Endpoint } from '../endpoint.ts';
+import type { UpstreamEndpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { Balancer } from './balancer.ts';
  * otherwise the turns of each instance are spread evenly.
  */
 export class RoundRobin implements Balancer {
-  #known = new Set<Endpoint>();
+  #known = new Set<UpstreamEndpoint>();
   #turn = 0;
   readonly #start: number;
 
@@ -18,7 +18,7 @@ export class RoundRobin implements Balancer {
   }
 
   /** New instances start at the current virtual time, so that they have no turns to catch up on. */
-  know(endpoints: readonly Endpoint[]): void {
+  know(endpoints: readonly UpstreamEndpoint[]): void {
     const offset = Math.floor(this.#start * endpoints.length);
     for (const [index, endpoint] of endpoints.entries()) {
       if (this.#known.has(endpoint)) continue;
@@ -29,7 +29,7 @@ export class RoundRobin implements Balancer {
     this.#known = new Set(endpoints);
   }
 
-  pick(candidates: readonly Endpoint[], nowMs: number): Endpoint {
+  pick(candidates: readonly UpstreamEndpoint[], nowMs: number): UpstreamEndpoint {
     let next = must(candidates[0], 'candidate');
     for (const candidate of candidates) if (candidate.turn < next.turn) next = candidate;
     // An instance that was skipped for a long time does not get all its missed turns at once.

@@ -11,7 +11,7 @@ export interface RedisAddress {
   readonly prefix: string;
 }
 
-export const defaultPrefix = 'holdfast:registry:';
+export const defaultRedisKeyPrefix = 'holdfast:registry:';
 
 /**
  * Throws `invalid_argument` with one sentence when the URL in `variable` or `HOLDFAST_REDIS_PREFIX` is wrong.
@@ -19,7 +19,7 @@ export const defaultPrefix = 'holdfast:registry:';
  */
 export function redisAddress(
   url: string,
-  prefix: string = defaultPrefix,
+  prefix: string = defaultRedisKeyPrefix,
   variable = 'REDIS_URL',
 ): RedisAddress {
   const parsed = URL.parse(url);

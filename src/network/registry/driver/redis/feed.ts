@@ -6,7 +6,7 @@ import { RedisConnection } from './connection.ts';
 import type { RedisLeases } from './leases.ts';
 import { RedisLink } from './link.ts';
 
-export interface FeedOptions {
+export interface ChangeFeedOptions {
   readonly host: Host;
   readonly address: RedisAddress;
   readonly leases: RedisLeases;
@@ -17,10 +17,10 @@ export interface FeedOptions {
 
 /** Follows the store's changes on a separate connection, because its reads block in Redis. */
 export class ChangeFeed {
-  readonly #options: FeedOptions;
+  readonly #options: ChangeFeedOptions;
   readonly #link: RedisLink;
 
-  constructor(options: FeedOptions) {
+  constructor(options: ChangeFeedOptions) {
     const { host, address } = options;
     this.#options = options;
     this.#link = new RedisLink({

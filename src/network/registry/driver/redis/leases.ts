@@ -8,7 +8,7 @@ import type { PutRequest, RemoveRequest, StoreEvent } from '../../store.ts';
 import type { Change } from '../../watch-frame.ts';
 import type { RedisConnection } from './connection.ts';
 import { redisKeyNames, type ScriptSettings } from './prologue.lua.ts';
-import { type RedisScript, redisScript, runScript } from './script.ts';
+import { type RedisScript, redisScript, runRedisScript } from './script.ts';
 import { leaseScriptsFor, type ScriptName } from './scripts.lua.ts';
 
 type Report = Extract<StoreEvent, { type: 'began' }> | LeasesReport;
@@ -22,17 +22,17 @@ export interface ScriptReply<Outcome> {
   readonly outcome: Outcome;
 }
 
-export interface PutResult {
+export interface LeasePutResult {
   readonly decision: PutDecision;
   readonly changed: boolean;
 }
 
-export interface LoadedList {
+export interface LoadedInstanceList {
   readonly instances: readonly Registered[];
   readonly changes: readonly Change[];
 }
 
-export interface LeasesOptions {
+export interface RedisLeasesOptions {
   readonly prefix: string;
   readonly settings: ScriptSettings;
   /** Returns the name of the store's next epoch, in case this call begins one. */
@@ -48,11 +48,11 @@ const text = z.string();
 
 /** Runs the store's scripts. Every method rejects with a RedisFailure, unless there is a bug. */
 export class RedisLeases {
-  readonly #options: LeasesOptions;
+  readonly #options: RedisLeasesOptions;
   readonly #keys: readonly string[];
   readonly #scripts: Readonly<Record<ScriptName, RedisScript>>;
 
-  constructor(options: LeasesOptions) {
+  constructor(options: RedisLeasesOptions) {
     this.#options = options;
     this.#keys = redisKeyNames.map((name) => options.prefix + name);
     const sources = Object.entries(leaseScriptsFor(options.settings)).map(([name, source]) => [
@@ -72,7 +72,7 @@ export class RedisLeases {
     connection: RedisConnection,
     run: string,
     request: PutRequest,
-  ): Promise<ScriptReply<PutResult>> {
+  ): Promise<ScriptReply<LeasePutResult>> {
     const { service, leaseMs, sequence } = request;
     const instance = canonical(request.instance);
     const { id, incarnation } = instance;
@@ -108,7 +108,7 @@ export class RedisLeases {
     return { ...(await this.#run(connection, run, 'status', [])), outcome: undefined };
   }
 
-  async load(connection: RedisConnection, run: string): Promise<ScriptReply<LoadedList>> {
+  async load(connection: RedisConnection, run: string): Promise<ScriptReply<LoadedInstanceList>> {
     const reply = await this.#run(connection, run, 'load', []);
     const [records, entries] = z.tuple([z.array(z.string()), z.array(streamEntry)]).parse(reply.outcome);
     const instances: Registered[] = [];
@@ -139,7 +139,7 @@ export class RedisLeases {
   ): Promise<ScriptReply<readonly unknown[]>> {
     const { newEpoch, nowMs } = this.#options;
     const requestedMs = nowMs();
-    const response = await runScript(connection, this.#scripts[name], this.#keys, [
+    const response = await runRedisScript(connection, this.#scripts[name], this.#keys, [
       run,
       newEpoch(),
       ...args,

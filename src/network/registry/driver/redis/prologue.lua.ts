@@ -21,7 +21,7 @@ export interface ScriptSettings {
 }
 
 /** Reads Redis' own clock, so that registries agree on the time even if their clocks differ. */
-export const redisClock = `
+export const redisClockLua = `
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)`;
 

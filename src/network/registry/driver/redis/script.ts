@@ -26,7 +26,7 @@ export function redisScript(source: string): RedisScript {
 }
 
 /** Resolves to the script's reply. Rejects with a RedisFailure, as `RedisConnection.call` does. */
-export function runScript(
+export function runRedisScript(
   connection: RedisConnection,
   { source, sha }: RedisScript,
   keys: readonly string[],

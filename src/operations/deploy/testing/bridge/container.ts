@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Image, Mount } from './images.ts';
+import type { FakeDockerImage, Mount } from './images.ts';
 import type { BridgeNetwork } from './network.ts';
 import { exitCodeOf, Sandbox, type SandboxProcess } from './sandbox.ts';
 
@@ -33,12 +33,12 @@ export function attachToSocket(child: SandboxProcess, socket: Duplex): void {
 export interface ContainerEnvironment {
   readonly folder: string;
   readonly network: BridgeNetwork;
-  readonly image: Image;
+  readonly image: FakeDockerImage;
   readonly mounts: readonly Mount[];
 }
 
 /** The life cycle of a container as Docker Engine has it: states, health checks and the restart policy. */
-export class Container extends EventEmitter {
+export class FakeDockerContainer extends EventEmitter {
   readonly id = randomBytes(32).toString('hex');
   readonly created = new Date();
   readonly config: DockerApiBody;

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { attachToSocket, Container, type DockerApiBody, dockerApiError } from './container.ts';
-import { type Image, imageOf, type Mount } from './images.ts';
+import { attachToSocket, type DockerApiBody, dockerApiError, FakeDockerContainer } from './container.ts';
+import { type FakeDockerImage, findFakeImage, type Mount } from './images.ts';
 import { BridgeNetwork } from './network.ts';
 import { exitCodeOf } from './sandbox.ts';
 
-export interface ApiRequest {
+export interface DockerApiRequest {
   /** The part of the path in place of `*`. */
   readonly id: string;
   readonly query: Readonly<Record<string, string>>;
@@ -17,17 +17,17 @@ export interface ApiRequest {
   readonly socket: Duplex;
 }
 
-type Routes = Record<string, (request: ApiRequest) => unknown>;
+type Routes = Record<string, (request: DockerApiRequest) => unknown>;
 
 const [folder = ''] = process.argv.slice(2);
 const network = new BridgeNetwork();
-const containers = new Map<string, Container>();
+const containers = new Map<string, FakeDockerContainer>();
 const [networks, volumes, execs] = [
   new Map<string, DockerApiBody>(),
   new Map<string, DockerApiBody>(),
   new Map<string, DockerApiBody>(),
 ];
-const mountsOf = new WeakMap<Container, DockerApiBody[]>();
+const mountsOf = new WeakMap<FakeDockerContainer, DockerApiBody[]>();
 const pathOf = (volume: string): string => join(folder, 'volumes', volume);
 
 function found<Value>(value: Value | undefined, what: string): Value {
@@ -36,10 +36,14 @@ function found<Value>(value: Value | undefined, what: string): Value {
 }
 
 const named = (id: string) => [...containers.values()].find((each) => each.id === id || each.name === id);
-const container = (id: string): Container => found(named(id), `container: ${id}`);
-const image = (name: string): Image => found(imageOf(name, join(folder, 'holdfast')), `image: ${name}`);
+const container = (id: string): FakeDockerContainer => found(named(id), `container: ${id}`);
+const image = (name: string): FakeDockerImage =>
+  found(findFakeImage(name, join(folder, 'holdfast')), `image: ${name}`);
 
-function filtered(all: Iterable<DockerApiBody>, { filters = '{}' }: ApiRequest['query']): DockerApiBody[] {
+function filtered(
+  all: Iterable<DockerApiBody>,
+  { filters = '{}' }: DockerApiRequest['query'],
+): DockerApiBody[] {
   const { label = {}, name } = JSON.parse(filters);
   return [...all].filter(({ Labels, Name }) => {
     const labels = Object.entries(Labels ?? {}).flatMap(([key, value]) => [key, `${key}=${value}`]);
@@ -47,7 +51,7 @@ function filtered(all: Iterable<DockerApiBody>, { filters = '{}' }: ApiRequest['
   });
 }
 
-function create({ query: { name = '' }, body }: ApiRequest): object {
+function create({ query: { name = '' }, body }: DockerApiRequest): object {
   if (named(name) !== undefined)
     throw dockerApiError(409, `The container name "/${name}" is already in use`);
   const from = image(body.Image);
@@ -68,7 +72,7 @@ function create({ query: { name = '' }, body }: ApiRequest): object {
     return { source: join(source, VolumeOptions?.Subpath ?? ''), target: Target, isWritable: !ReadOnly };
   });
   mounts.sort((one, other) => one.target.length - other.target.length);
-  const made = new Container(name, body, { folder, network, image: from, mounts });
+  const made = new FakeDockerContainer(name, body, { folder, network, image: from, mounts });
   if (body.HostConfig.AutoRemove) made.on('exit', () => containers.delete(made.id));
   containers.set(made.id, made);
   mountsOf.set(
@@ -84,7 +88,7 @@ function create({ query: { name = '' }, body }: ApiRequest): object {
 }
 
 /** The fields that a container's summary and its details have in common. */
-function describe(each: Container): object {
+function describe(each: FakeDockerContainer): object {
   const endpoints = Object.entries<DockerApiBody>(each.config.NetworkingConfig?.EndpointsConfig ?? {});
   const Networks = Object.fromEntries(
     endpoints.map(([name, given]) => [name, { ...given, NetworkID: name, IPAddress: each.address }]),
@@ -93,7 +97,7 @@ function describe(each: Container): object {
   return { Id: each.id, Image, HostConfig, Mounts: mountsOf.get(each), NetworkSettings: { Networks } };
 }
 
-function summary(each: Container): object {
+function summary(each: FakeDockerContainer): object {
   const { name, created, config, state, health, exitCode, address } = each;
   return {
     ...describe(each),
@@ -105,7 +109,7 @@ function summary(each: Container): object {
   };
 }
 
-function details(each: Container): object {
+function details(each: FakeDockerContainer): object {
   const { name, config, state, health, exitCode, isRunning, restartCount } = each;
   const State = {
     ...{

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 
 /** A stand-in for an image: this machine's `/usr`, with the settings of the real image. */
-export interface Image {
+export interface FakeDockerImage {
   /** Its one user besides root, who owns `owned`. */
   readonly account: { readonly name: string; readonly uid: number };
   readonly user: string;
@@ -24,13 +24,13 @@ export interface Mount {
 
 const systemPath = '/usr/sbin:/usr/bin:/sbin:/bin';
 
-export function imageOf(name: string, project: string): Image | undefined {
+export function findFakeImage(name: string, project: string): FakeDockerImage | undefined {
   if (name.startsWith('postgres:')) return engineImage('postgres', '/var/lib/postgresql/data');
   if (name.startsWith('redis:')) return engineImage('redis-server', '/data');
   return name.startsWith('localhost/') ? projectImage(project) : undefined;
 }
 
-function engineImage(program: string, volume: string): Image {
+function engineImage(program: string, volume: string): FakeDockerImage {
   const folders = [
     ...String(process.env.PATH).split(delimiter),
     ...fs.globSync('/usr/lib/postgresql/*/bin'),
@@ -55,7 +55,7 @@ function engineImage(program: string, volume: string): Image {
  * Imitates the image of the repository's Dockerfile. Containers share a compile cache instead of its warm-up
  * step.
  */
-function projectImage(project: string): Image {
+function projectImage(project: string): FakeDockerImage {
   const dockerfile = fs.readFileSync(join(project, 'Dockerfile'), 'utf8').replaceAll('\\\n', '');
   const words = (pattern: RegExp) =>
     [...dockerfile.matchAll(pattern)].flatMap(([, all = '']) => all.split(/ +/));

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
-import type { Image, Mount } from './images.ts';
+import type { FakeDockerImage, Mount } from './images.ts';
 import { bridgeGatewayAddress } from './network.ts';
 
 export interface SandboxSpec {
@@ -12,7 +12,7 @@ export interface SandboxSpec {
   readonly root: string;
   readonly mounts: readonly Mount[];
   readonly tmpfs: readonly string[];
-  readonly account: Image['account'];
+  readonly account: FakeDockerImage['account'];
   readonly uid: number;
   /** The capabilities that root keeps, or undefined for all. */
   readonly capabilities: readonly string[] | undefined;

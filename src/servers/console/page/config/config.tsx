@@ -5,7 +5,7 @@ import { displayedTimeMs, useShownInstances } from '../live/past.ts';
 import { usePolledResponse } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withParameter } from '../place.ts';
+import { useQuery, withQueryParameter } from '../place.ts';
 import { GatewayRoutes } from './gateway-routes.tsx';
 import { SettingTables } from './setting-tables.tsx';
 
@@ -30,7 +30,7 @@ export function ConfigScreen() {
               {services.map((service) => (
                 <li key={service}>
                   <Link
-                    to={withParameter('service', service)}
+                    to={withQueryParameter('service', service)}
                     aria-current={service === chosen || undefined}
                   >
                     {service}

@@ -7,7 +7,7 @@ import { drillEvents } from '../live/stream.ts';
 import { useResponse } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { type DrillProgress, drillProgressOf } from './progress.ts';
-import { ProgressView } from './progress-view.tsx';
+import { DrillProgressView } from './progress-view.tsx';
 import { DrillReports } from './reports.tsx';
 
 /** The screen that runs drills and shows their client metrics and verdicts. */
@@ -30,7 +30,7 @@ export function DrillsScreen() {
               </p>
             </EmptyState>
           ) : (
-            <ProgressView progress={progress} others={marks} />
+            <DrillProgressView progress={progress} others={marks} />
           )}
           <DrillReports newestMs={progress?.report === undefined ? 0 : progress.lastMs} />
         </div>

@@ -20,7 +20,7 @@ interface ProgressProps {
 }
 
 /** Shows a drill's progress and its verdict. */
-export function ProgressView({ progress, others }: ProgressProps) {
+export function DrillProgressView({ progress, others }: ProgressProps) {
   const { drill, system, startedMs, lastMs, chartedToMs, report, timesMs, isOver, isLeftBroken } = progress;
   const marks = [
     ...progress.marks,

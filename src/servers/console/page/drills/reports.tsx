@@ -1,11 +1,14 @@
-import type { ReportSummary } from '../../reports.ts';
+import type { DrillReportSummary } from '../../reports.ts';
 import { useResponse } from '../live/use-response.ts';
 import { formatCount, formatDuration } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
 
 /** The last verdict of each drill. A change of `newestMs`, the time of the latest, reloads the list. */
 export function DrillReports({ newestMs }: { readonly newestMs: number }) {
-  const { data } = useResponse<{ readonly reports: readonly ReportSummary[] }>('/api/reports', newestMs);
+  const { data } = useResponse<{ readonly reports: readonly DrillReportSummary[] }>(
+    '/api/reports',
+    newestMs,
+  );
   if (data === undefined || data.reports.length === 0) return null;
   return (
     <section className="wide">

@@ -12,7 +12,7 @@ import {
   formatPercent,
   formatRate,
 } from '../parts/format.ts';
-import { HealthDot, healthLabel, healthOf } from '../parts/health.tsx';
+import { HealthDot, healthLabel, instanceHealthOf } from '../parts/health.tsx';
 import { Table } from '../parts/table.tsx';
 
 const columns = ['Instance', 'State', 'Requests/s', 'Errors', 'p99', 'In flight', 'CPU', 'Memory'];
@@ -39,7 +39,7 @@ export function InstanceTable({
 /** Rounds the time to the row's resolution, so that only rows that show seconds render every second. */
 function roundedMs(row: InstanceRow, atMs: number): number {
   const sinceMs = Date.parse(row.since) || 0;
-  const isHealthy = healthOf(row, atMs) === 'ready' && row.doubts.length === 0;
+  const isHealthy = instanceHealthOf(row, atMs) === 'ready' && row.doubts.length === 0;
   return isHealthy && atMs - sinceMs > 60_000 ? atMs - ((atMs - sinceMs) % 60_000) : atMs;
 }
 
@@ -56,7 +56,7 @@ const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
   // operator's ejection.
   const concerns = doubts.filter(({ use }) => row.state === 'ready' || use !== 'not-ready');
   const isLeader = row.protocol['log.leading'] === 1;
-  const health = healthOf(row, atMs);
+  const health = instanceHealthOf(row, atMs);
   return (
     <tr data-health={health}>
       <th scope="row">

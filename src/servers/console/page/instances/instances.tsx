@@ -1,8 +1,8 @@
 import { useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { healthOf } from '../parts/health.tsx';
+import { instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withParameter } from '../place.ts';
+import { useQuery, withQueryParameter } from '../place.ts';
 import { InstanceTable } from './instance-table.tsx';
 
 /** Lists all processes, those of one service, or the unhealthy ones. */
@@ -15,7 +15,7 @@ export function InstancesScreen() {
   const rows = all.filter(
     (row) =>
       (service === null || row.service === service) &&
-      (only !== 'troubled' || healthOf(row, shown?.atMs ?? 0) !== 'ready'),
+      (only !== 'troubled' || instanceHealthOf(row, shown?.atMs ?? 0) !== 'ready'),
   );
   return (
     <>
@@ -24,7 +24,7 @@ export function InstancesScreen() {
           {service ?? (only === 'troubled' ? 'Unhealthy instances' : `${all.length} processes`)}
           {(service !== null || only !== null) && <Link to="/instances">Show all</Link>}
           {only === null && service === null && (
-            <Link to={withParameter('only', 'troubled')}>Unhealthy only</Link>
+            <Link to={withQueryParameter('only', 'troubled')}>Unhealthy only</Link>
           )}
         </p>
       </Heading>

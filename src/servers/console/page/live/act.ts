@@ -1,4 +1,4 @@
-import type { ActionResponse, ProcessAction } from '../../../../operations/control/index.ts';
+import type { ControlActionResponse, ProcessAction } from '../../../../operations/control/index.ts';
 import { observableValue } from './cell.ts';
 import { requestConsole } from './request.ts';
 
@@ -31,7 +31,8 @@ export async function postAction<Body>(
 }
 
 export async function runProcessAction(action: ProcessAction, name: string): Promise<void> {
-  const { results } = (await postAction<ActionResponse>('/api/act', { action, names: [name] })) ?? {};
+  const { results } =
+    (await postAction<ControlActionResponse>('/api/act', { action, names: [name] })) ?? {};
   if (results === undefined) return;
   actionNotice.set({
     text: results.map(({ text }) => text).join(' '),

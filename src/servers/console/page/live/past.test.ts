@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { emptyTables } from '../../core/difference.ts';
+import { emptyConsoleTables } from '../../core/difference.ts';
 import type { ConsoleTables, ServiceRow } from '../../wire.ts';
 import {
   backfillHistory,
@@ -10,7 +10,7 @@ import {
 } from './past.ts';
 
 const tablesAt = (perS: number): ConsoleTables => ({
-  ...emptyTables,
+  ...emptyConsoleTables,
   services: { shop: { service: 'shop', perS } as ServiceRow },
 });
 const known = (): (number | null | undefined)[] =>

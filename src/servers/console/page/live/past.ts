@@ -10,7 +10,7 @@ export interface ConsoleSnapshot {
 }
 
 /** The metrics of one service at one time. */
-export interface ServicePoint {
+export interface ServiceMetricsPoint {
   readonly atMs: number;
   readonly row: ServiceRow | undefined;
 }
@@ -93,7 +93,11 @@ export function snapshotsBetween(fromMs: number, toMs: number): readonly Console
 }
 
 /** Returns a service's metrics over a time range. Call it when `useDisplayedSnapshot` changes. */
-export function serviceMetricsBetween(service: string, fromMs: number, toMs: number): ServicePoint[] {
+export function serviceMetricsBetween(
+  service: string,
+  fromMs: number,
+  toMs: number,
+): ServiceMetricsPoint[] {
   return metrics
     .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
     .map(({ atMs, services }) => ({ atMs, row: services[service] }));

@@ -1,5 +1,5 @@
 import type { DrillEvent } from '../../../../operations/control/index.ts';
-import { applyDelta, emptyTables } from '../../core/difference.ts';
+import { applyDelta, emptyConsoleTables } from '../../core/difference.ts';
 import type { StreamEvents } from '../../wire.ts';
 import { observableValue } from './cell.ts';
 import { type ConsoleSnapshot, liveSnapshot, loadHistory, recordSnapshot } from './past.ts';
@@ -40,7 +40,7 @@ function open(): EventSource {
     void loadHistory();
   });
   on('delta', (delta) => {
-    take({ atMs: delta.atMs, tables: applyDelta(liveSnapshot.get()?.tables ?? emptyTables, delta) });
+    take({ atMs: delta.atMs, tables: applyDelta(liveSnapshot.get()?.tables ?? emptyConsoleTables, delta) });
   });
   on('drill', ({ isAll, events }) => drillEvents.set(isAll ? events : [...drillEvents.get(), ...events]));
   on('platform', ({ isThere }) => connectionStatus.set(isThere ? 'live' : 'alone'));

@@ -8,7 +8,7 @@ import { formatCount } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { SearchBox } from '../parts/search-box.tsx';
-import { useQuery, withParameter } from '../place.ts';
+import { useQuery, withQueryParameter } from '../place.ts';
 import { collectorQueryOf, withTimeRange } from './filter.ts';
 import { LogHistogram } from './histogram.tsx';
 import { LogList } from './log-list.tsx';
@@ -80,7 +80,7 @@ function Facet({ name, counted }: { readonly name: string; readonly counted: Val
         {counted.slice(0, limits.facetValues).map(([value, times]) => (
           <li key={value}>
             <Link
-              to={withParameter(name, value === chosen ? undefined : value)}
+              to={withQueryParameter(name, value === chosen ? undefined : value)}
               aria-current={value === chosen || undefined}
             >
               {value} <small>{formatCount(times)}</small>

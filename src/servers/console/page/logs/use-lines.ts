@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react';
 import type { FoundLog, LogPage } from '../../../collector/query/logs.ts';
-import type { TailBatch } from '../../../collector/store/thread.ts';
+import type { LiveTailBatch } from '../../../collector/store/thread.ts';
 import { limits } from '../limits.ts';
 import { useObservable } from '../live/cell.ts';
 import { isPageVisible } from '../live/seen.ts';
@@ -52,7 +52,7 @@ export function useLogLines(filter: string, range: string, isFollowed: boolean):
       setTails((before) => before + 1);
     });
     source.addEventListener('records', (event) => {
-      const batch: TailBatch = JSON.parse(event.data);
+      const batch: LiveTailBatch = JSON.parse(event.data);
       const latest = batch.records.map(keyed).toReversed();
       received.current = [...latest, ...received.current].slice(0, limits.tailLinesMax);
       setLines((before) => latestFirst([...latest, ...before]).slice(0, limits.tailLinesMax));

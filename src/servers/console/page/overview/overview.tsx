@@ -5,7 +5,7 @@ import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts'
 import { Gauge } from '../parts/gauge.tsx';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withParameter } from '../place.ts';
+import { useQuery, withQueryParameter } from '../place.ts';
 import { EventList } from './events.tsx';
 import { ServiceTable } from './service-table.tsx';
 
@@ -37,7 +37,7 @@ export function OverviewScreen() {
       <Heading title="Overview">
         <p className="scope">
           {chosen === '*' ? 'All services' : chosen}
-          {chosen !== '*' && <Link to={withParameter('service', undefined)}>Show all services</Link>}
+          {chosen !== '*' && <Link to={withQueryParameter('service', undefined)}>Show all services</Link>}
         </p>
       </Heading>
       <dl className="gauges">

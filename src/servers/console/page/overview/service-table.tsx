@@ -3,11 +3,11 @@ import { limits } from '../limits.ts';
 import type { ConsoleSnapshot } from '../live/past.ts';
 import { historyStartMs, serviceMetricsBetween } from '../live/past.ts';
 import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
-import { HealthDot, healthLabel, healthOf } from '../parts/health.tsx';
+import { HealthDot, healthLabel, instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { sparklinePathOf } from '../parts/sparkline.ts';
 import { Table } from '../parts/table.tsx';
-import { withParameter } from '../place.ts';
+import { withQueryParameter } from '../place.ts';
 
 const columns = ['Service', 'Instances', 'Requests/s', 'Errors', 'p50', 'p99', 'Request rate trend'];
 
@@ -28,14 +28,14 @@ export function ServiceTable({
         return (
           <tr key={service} data-chosen={service === chosen || undefined}>
             <th scope="row">
-              <Link to={withParameter('service', service)}>{service}</Link>
+              <Link to={withQueryParameter('service', service)}>{service}</Link>
             </th>
             <td>
               <Link to={`/instances?service=${service}`} className="dots">
                 {instances
                   .filter((each) => each.service === service)
                   .map((each) => {
-                    const health = healthOf(each, atMs);
+                    const health = instanceHealthOf(each, atMs);
                     return (
                       <span key={each.instance} title={`${each.instance}: ${healthLabel(health)}`}>
                         <HealthDot health={health} />

@@ -18,9 +18,12 @@ const states = {
 };
 
 /** An instance's health, as its supervisor and its callers see it. */
-export type Health = keyof typeof states;
+export type InstanceHealth = keyof typeof states;
 
-export function healthOf({ state, doubts, isSilent, since }: InstanceRow, atMs: number): Health {
+export function instanceHealthOf(
+  { state, doubts, isSilent, since }: InstanceRow,
+  atMs: number,
+): InstanceHealth {
   if (state === 'backing-off') return 'down';
   if (state !== 'ready') return state;
   if (doubts.some(({ breaker }) => breaker === 'half-open')) return 'half-open';
@@ -29,11 +32,11 @@ export function healthOf({ state, doubts, isSilent, since }: InstanceRow, atMs: 
   return isSilent && atMs - Date.parse(since) > limits.oldMs ? 'stale' : 'ready';
 }
 
-export const healthStates = Object.keys(states) as readonly Health[];
+export const healthStates = Object.keys(states) as readonly InstanceHealth[];
 
-export const healthLabel = (health: Health): string => states[health].word;
+export const healthLabel = (health: InstanceHealth): string => states[health].word;
 
-export function HealthDot({ health }: { readonly health: Health }) {
+export function HealthDot({ health }: { readonly health: InstanceHealth }) {
   return (
     <svg className="dot" data-health={health} viewBox="0 0 12 12" aria-hidden="true">
       <path d={states[health].shape} />

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 import { limits } from '../limits.ts';
-import { goTo, useQuery, withParameter } from '../place.ts';
+import { goTo, useQuery, withQueryParameter } from '../place.ts';
 
 interface SearchBoxProps {
   /** The URL parameter that holds the text. It is not trimmed, because a word may follow a trailing space. */
@@ -16,7 +16,7 @@ export function SearchBox({ parameter, label, placeholder }: SearchBoxProps) {
   useEffect(() => setText(given), [given]);
   useEffect(() => {
     if (text === given) return;
-    const timer = setTimeout(() => goTo(withParameter(parameter, text), true), limits.searchPauseMs);
+    const timer = setTimeout(() => goTo(withQueryParameter(parameter, text), true), limits.searchPauseMs);
     return () => clearTimeout(timer);
   }, [parameter, text, given]);
   return (

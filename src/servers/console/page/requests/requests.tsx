@@ -9,7 +9,7 @@ import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
-import { usePath, useQuery, withParameter } from '../place.ts';
+import { usePath, useQuery, withQueryParameter } from '../place.ts';
 import { TraceView } from './trace.tsx';
 
 /** Lists the latest, failed or slow traces, or shows one. */
@@ -94,7 +94,7 @@ function Latest() {
 function Toggle({ name, label, value = 'true' }: { name: string; label: string; value?: string }) {
   const isOn = !!useQuery().get(name);
   return (
-    <Link to={withParameter(name, isOn ? undefined : value)} aria-current={isOn || undefined}>
+    <Link to={withQueryParameter(name, isOn ? undefined : value)} aria-current={isOn || undefined}>
       {label}
     </Link>
   );

@@ -12,7 +12,7 @@ import {
 import { Chart } from '../parts/chart.tsx';
 import { formatCount } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { HealthDot, healthOf } from '../parts/health.tsx';
+import { HealthDot, instanceHealthOf } from '../parts/health.tsx';
 import { Table } from '../parts/table.tsx';
 import { DatabaseTable } from './database-table.tsx';
 import { KeyLookup } from './key-lookup.tsx';
@@ -137,7 +137,7 @@ function ReplicaTable({ replicas, atMs, columns }: ReplicaTableProps) {
       {replicas.map((replica) => (
         <tr key={replica.instance}>
           <th scope="row">
-            <HealthDot health={healthOf(replica, atMs)} /> {replica.instance}
+            <HealthDot health={instanceHealthOf(replica, atMs)} /> {replica.instance}
           </th>
           {columns.map(([title, read]) => (
             <td key={title}>{read(replica)}</td>

@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
 import { must } from '../../../../foundation/std/index.ts';
-import type { EdgeRow, InstanceRow } from '../../wire.ts';
-import { layOutMap, nodeWidth } from './layout.ts';
+import type { CallEdgeRow, InstanceRow } from '../../wire.ts';
+import { layOutServiceMap, nodeWidth } from './layout.ts';
 
 const instances = (...services: string[]) =>
   services.map((service) => ({ service, instance: `${service}-1` }) as InstanceRow);
 const edges = (...pairs: string[]) =>
   pairs.map((pair) => {
     const [caller, service] = pair.split('>');
-    return { caller, service } as EdgeRow;
+    return { caller, service } as CallEdgeRow;
   });
 
 /** Returns the column and vertical position of each service. */
 function places(services: readonly string[], pairs: readonly string[]) {
-  const { nodes } = layOutMap(instances(...services), edges(...pairs), 1_200);
+  const { nodes } = layOutServiceMap(instances(...services), edges(...pairs), 1_200);
   const xs = [...new Set(nodes.map(({ x }) => x))].toSorted((a, b) => a - b);
   return Object.fromEntries(nodes.map(({ service, x, y }) => [service, [xs.indexOf(x), y]]));
 }
@@ -39,7 +39,11 @@ it('lays out cyclic calls, and ignores edges to unknown services', () => {
 });
 
 it("routes an edge that skips a column below that column's nodes", () => {
-  const { nodes, edges: placed } = layOutMap(instances('a', 'b', 'c'), edges('a>b', 'b>c', 'a>c'), 1_200);
+  const { nodes, edges: placed } = layOutServiceMap(
+    instances('a', 'b', 'c'),
+    edges('a>b', 'b>c', 'a>c'),
+    1_200,
+  );
   const [, , past] = placed;
   const { x, y, height } = must(nodes[1], 'what stands between');
   expect(past?.below?.y).toBeGreaterThan(y + height);

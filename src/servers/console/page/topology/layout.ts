@@ -1,5 +1,5 @@
 import { serviceNamesOf } from '../../core/services.ts';
-import type { EdgeRow, InstanceRow } from '../../wire.ts';
+import type { CallEdgeRow, InstanceRow } from '../../wire.ts';
 
 /** The positions on the map, in pixels. Callers are to the left of the services they call. */
 export interface MapLayout {
@@ -18,7 +18,7 @@ export interface PlacedNode {
 }
 
 export interface PlacedEdge {
-  readonly edge: EdgeRow;
+  readonly edge: CallEdgeRow;
   /** The vertical offset of this edge's end. Each edge has its own, so that labels do not overlap. */
   readonly lowerBy: number;
   /** Set for an edge that skips a column: it runs at `y`, below that column's nodes, until `untilX`. */
@@ -36,9 +36,9 @@ const gapMin = 118;
  * Services that are connected by calls, not counting the gateway, share a horizontal band. Within it, each is
  * one column to the right of its rightmost caller.
  */
-export function layOutMap(
+export function layOutServiceMap(
   instances: readonly InstanceRow[],
-  edges: readonly EdgeRow[],
+  edges: readonly CallEdgeRow[],
   width: number,
 ): MapLayout {
   const services = serviceNamesOf(instances);
@@ -81,8 +81,8 @@ export function layOutMap(
 }
 
 function placeEdge(
-  edge: EdgeRow,
-  edges: readonly EdgeRow[],
+  edge: CallEdgeRow,
+  edges: readonly CallEdgeRow[],
   nodes: ReadonlyMap<string, PlacedNode>,
   gap: number,
 ): PlacedEdge[] {
@@ -96,7 +96,7 @@ function placeEdge(
 }
 
 /** A service's column is the longest path from a service without callers. Cycles are cut where they close. */
-function columnsOf(services: readonly string[], edges: readonly EdgeRow[]): Map<string, number> {
+function columnsOf(services: readonly string[], edges: readonly CallEdgeRow[]): Map<string, number> {
   const columns = new Map<string, number>();
   const visit = (service: string, path: readonly string[]): number => {
     const known = columns.get(service);
@@ -114,7 +114,7 @@ function columnsOf(services: readonly string[], edges: readonly EdgeRow[]): Map<
   return columns;
 }
 
-function bandsOf(services: readonly string[], edges: readonly EdgeRow[]): string[][] {
+function bandsOf(services: readonly string[], edges: readonly CallEdgeRow[]): string[][] {
   const bands: string[][] = [];
   for (const service of services) {
     const others = edges.flatMap(({ caller, service: called }) =>

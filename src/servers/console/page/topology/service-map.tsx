@@ -3,10 +3,10 @@ import { type FocusEvent, useEffect, useEffectEvent, useMemo, useState } from 'r
 import { isPlatformServer } from '../../core/services.ts';
 import { limits } from '../limits.ts';
 import type { ConsoleSnapshot } from '../live/past.ts';
-import { healthOf } from '../parts/health.tsx';
+import { instanceHealthOf } from '../parts/health.tsx';
 import { type Size, useSize } from '../parts/size.ts';
 import { type CallEdge, CallLine } from './call-edge.tsx';
-import { layOutMap, nodeWidth } from './layout.ts';
+import { layOutServiceMap, nodeWidth } from './layout.ts';
 import { ServiceBox, type ServiceNode, serviceHealthOf } from './service-node.tsx';
 
 const nodeTypes = { service: ServiceBox };
@@ -85,14 +85,14 @@ function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, 
   const calls = Object.values(tables.edges);
   const callsBy = Map.groupBy(calls, ({ caller }) => caller);
   const rows = Object.values(tables.instances).filter((row) => !isPlatformServer(row));
-  const layout = layOutMap(rows, calls, width);
+  const layout = layOutServiceMap(rows, calls, width);
   // Nodes are sorted so that the tab order is the reading order.
   const nodes = layout.nodes
     .toSorted((a, b) => a.y - b.y || a.x - b.x)
     .map(({ service, instances, x, y, height }): ServiceNode => {
       const size = { width: nodeWidth, height };
       const data = {
-        healths: instances.map((row) => ({ name: row.instance, health: healthOf(row, atMs) })),
+        healths: instances.map((row) => ({ name: row.instance, health: instanceHealthOf(row, atMs) })),
         row: tables.services[service],
         isChosen: service === chosen,
         calls: callsBy.get(service) ?? [],

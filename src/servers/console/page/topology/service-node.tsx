@@ -1,16 +1,16 @@
 import { Handle, type Node, type NodeProps, Position } from '@xyflow/react';
-import type { EdgeRow, ServiceRow } from '../../wire.ts';
+import type { CallEdgeRow, ServiceRow } from '../../wire.ts';
 import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
-import { type Health, HealthDot, healthLabel } from '../parts/health.tsx';
+import { HealthDot, healthLabel, type InstanceHealth } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { withParameter } from '../place.ts';
+import { withQueryParameter } from '../place.ts';
 
 /** A node of the map, whose id is the service name. */
 export type ServiceNode = Node<{
-  readonly healths: readonly { readonly name: string; readonly health: Health }[];
+  readonly healths: readonly { readonly name: string; readonly health: InstanceHealth }[];
   readonly row: ServiceRow | undefined;
   readonly isChosen: boolean;
-  readonly calls: readonly EdgeRow[];
+  readonly calls: readonly CallEdgeRow[];
 }>;
 
 const readyOf = ({ healths }: ServiceNode['data']): number =>
@@ -26,7 +26,7 @@ export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
   const { healths, row, isChosen, calls } = data;
   return (
     <Link
-      to={withParameter('service', isChosen ? undefined : service)}
+      to={withQueryParameter('service', isChosen ? undefined : service)}
       className="node"
       data-state={serviceHealthOf(data)}
       aria-current={isChosen || undefined}

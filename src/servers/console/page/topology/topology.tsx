@@ -2,9 +2,9 @@ import { isPlatformServer } from '../../core/services.ts';
 import { InstanceTable } from '../instances/instance-table.tsx';
 import { useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { HealthDot, healthLabel, healthOf, healthStates } from '../parts/health.tsx';
+import { HealthDot, healthLabel, healthStates, instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withParameter } from '../place.ts';
+import { useQuery, withQueryParameter } from '../place.ts';
 import { ServiceMap } from './service-map.tsx';
 
 /** The screen with the service map. */
@@ -27,9 +27,9 @@ export function TopologyScreen() {
       {platform.length > 0 && (
         <p className="servants">
           {platform.map((row) => (
-            <Link key={row.instance} to={withParameter('service', row.service)}>
-              <HealthDot health={healthOf(row, atMs)} /> {row.instance}
-              <span className="unseen"> {healthLabel(healthOf(row, atMs))}</span>
+            <Link key={row.instance} to={withQueryParameter('service', row.service)}>
+              <HealthDot health={instanceHealthOf(row, atMs)} /> {row.instance}
+              <span className="unseen"> {healthLabel(instanceHealthOf(row, atMs))}</span>
             </Link>
           ))}
         </p>
@@ -41,7 +41,7 @@ export function TopologyScreen() {
             <Link to={`/?service=${chosen}`}>Charts</Link>
             <Link to={`/logs?service=${chosen}`}>Logs</Link>
             <Link to={`/requests?service=${chosen}`}>Requests</Link>
-            <Link to={withParameter('service', undefined)} className="close">
+            <Link to={withQueryParameter('service', undefined)} className="close">
               Close
             </Link>
           </header>

@@ -7,7 +7,7 @@ import { formatDateAndTime } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
-import { goTo, useQuery, withParameter } from '../place.ts';
+import { goTo, useQuery, withQueryParameter } from '../place.ts';
 import { ChildSagaTree, pathOfSaga } from './children.tsx';
 import { ResolveTransactionForm } from './resolve.tsx';
 
@@ -32,7 +32,7 @@ export function TransactionsScreen() {
       <Heading title="Transactions">
         <label>
           State{' '}
-          <select value={state} onChange={({ target }) => goTo(withParameter('state', target.value))}>
+          <select value={state} onChange={({ target }) => goTo(withQueryParameter('state', target.value))}>
             <option value="">all</option>
             {states.map((each) => (
               <option key={each}>{each}</option>

@@ -1,28 +1,38 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Case, ExpectedOutcome } from './case.ts';
-import { cases } from './cases/index.ts';
-import { knownDeviations, type SubjectKind } from './otherwise.ts';
-import { type Observed, probe, type Subject } from './probe.ts';
+import type { ConformanceCase, ExpectedOutcome } from './case.ts';
+import { conformanceCases } from './cases/index.ts';
+import { knownDeviations, type ServerUnderTestKind } from './otherwise.ts';
+import { type ObservedOutcome, probe, type ServerUnderTest } from './probe.ts';
 
 /** Sends every request of the table to the subject, and checks the outcome. */
-export function conformance(kind: SubjectKind, start: () => Promise<Subject>): void {
+export function conformanceAcceptance(
+  kind: ServerUnderTestKind,
+  start: () => Promise<ServerUnderTest>,
+): void {
   describe(`HTTP/1.1 conformance: ${kind}`, () => {
-    let subject: Subject;
+    let subject: ServerUnderTest;
     beforeAll(async () => {
       subject = await start();
     });
     afterAll(() => subject.stop());
 
-    it.each(cases.map((row) => [row.rule, row.name, row] as const))('RFC %s: %s', async (_, _name, row) => {
-      const expected = knownDeviations[kind].get(row.name)?.expected ?? row.expected;
-      const observed = await probe(subject, row.sent);
-      expect(faultsOf(row, expected, observed), JSON.stringify(observed)).toEqual([]);
-    });
+    it.each(conformanceCases.map((row) => [row.rule, row.name, row] as const))(
+      'RFC %s: %s',
+      async (_, _name, row) => {
+        const expected = knownDeviations[kind].get(row.name)?.expected ?? row.expected;
+        const observed = await probe(subject, row.sent);
+        expect(conformanceViolationsOf(row, expected, observed), JSON.stringify(observed)).toEqual([]);
+      },
+    );
   });
 }
 
 /** Describes each way in which the observed outcome differs from the expected one. */
-export function faultsOf(row: Case, expected: ExpectedOutcome, observed: Observed): string[] {
+export function conformanceViolationsOf(
+  row: ConformanceCase,
+  expected: ExpectedOutcome,
+  observed: ObservedOutcome,
+): string[] {
   const { status, interim, next, heard } = observed;
   const [first = 0, ...more] = status;
   const faults: string[] = [];
@@ -39,6 +49,6 @@ export function faultsOf(row: Case, expected: ExpectedOutcome, observed: Observe
 }
 
 /** Only an HTTP/1.1 client that asked for it gets 100 Continue. */
-function mayBeInformed({ sent }: Case): boolean {
+function mayBeInformed({ sent }: ConformanceCase): boolean {
   return /^\S+ \S+ HTTP\/1\.1\r\n(?:.+\r\n)*Expect: 100-continue\r\n/.test(String(sent));
 }

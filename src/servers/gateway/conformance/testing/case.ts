@@ -8,7 +8,7 @@ export interface ExpectedOutcome {
   readonly next: 'answered' | 'closed' | undefined;
 }
 
-export interface Case {
+export interface ConformanceCase {
   readonly name: string;
   /** The RFC and section that state the rule. */
   readonly rule: string;
@@ -28,24 +28,25 @@ export const refusedWith = (...status: number[]): ExpectedOutcome => ({
 });
 export const refused: ExpectedOutcome = refusedWith(400);
 
-export const host = 'Host: probe';
+export const probeHostLine = 'Host: probe';
 
-export const head = (...lines: readonly string[]): string => `${lines.join('\r\n')}\r\n\r\n`;
+export const rawHttpHead = (...lines: readonly string[]): string => `${lines.join('\r\n')}\r\n\r\n`;
 
-export const get = (...fields: readonly string[]): string => head('GET /probe HTTP/1.1', host, ...fields);
+export const get = (...fields: readonly string[]): string =>
+  rawHttpHead('GET /probe HTTP/1.1', probeHostLine, ...fields);
 
 /** Builds a POST request with the body `hello`. */
-export const post = (...fields: readonly string[]): string =>
-  `${head('POST /probe HTTP/1.1', host, ...fields)}hello`;
+export const rawPostRequest = (...fields: readonly string[]): string =>
+  `${rawHttpHead('POST /probe HTTP/1.1', probeHostLine, ...fields)}hello`;
 
 export const chunked = (body: string): string =>
-  head('POST /probe HTTP/1.1', host, 'Transfer-Encoding: chunked') + body;
+  rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Transfer-Encoding: chunked') + body;
 
 /** Builds cases that share a rule and an outcome, each from a name and its bytes. */
 export function casesWithRule(
   rule: string,
   expected: ExpectedOutcome,
   sent: Readonly<Record<string, string | readonly string[]>>,
-): Case[] {
+): ConformanceCase[] {
   return Object.entries(sent).map(([name, sent]) => ({ name, rule, sent, expected }));
 }

@@ -1,7 +1,7 @@
-import { cases } from './cases/index.ts';
+import { conformanceCases } from './cases/index.ts';
 import { startGateway, startUpstream } from './gateway-subject.ts';
 import { startHaproxy, startNginx } from './peers.ts';
-import { type Observed, probe } from './probe.ts';
+import { type ObservedOutcome, probe } from './probe.ts';
 
 /**
  * Sends the whole table to the gateway, nginx and HAProxy, and prints the rows on which their responses
@@ -14,7 +14,7 @@ const groups: Readonly<Record<string, string[]>> = {
   'Only the gateway differs': [],
   'Only a peer differs': [],
 };
-for (const { rule, name, sent } of cases) {
+for (const { rule, name, sent } of conformanceCases) {
   const told: string[] = [];
   for (const subject of subjects) told.push(inShort(await probe(subject, sent)));
   const [gateway, nginx, haproxy] = told;
@@ -25,13 +25,13 @@ for (const { rule, name, sent } of cases) {
 }
 for (const [title, rows] of Object.entries(groups)) {
   const table = ['| RFC | request | gateway | nginx | HAProxy |', '|---|---|---|---|---|', ...rows];
-  console.log(`\n${title}: ${rows.length} of ${cases.length}\n\n${table.join('\n')}`);
+  console.log(`\n${title}: ${rows.length} of ${conformanceCases.length}\n\n${table.join('\n')}`);
 }
 for (const subject of subjects) await subject.stop();
 await upstream.stop();
 
 /** Summarises an outcome: whether the request reached the upstream, or else the status. */
-function inShort({ status, heard }: Observed): string {
+function inShort({ status, heard }: ObservedOutcome): string {
   const [first] = status;
   return heard.length > 0 ? 'passes it on' : String(first ?? 'closes');
 }

@@ -5,7 +5,7 @@ import { MessageStream } from '../../../../network/http1/testing/index.ts';
 /** The timeout for a subject that neither responds nor closes. */
 const waitMsMax = 5_000;
 /** A raw client connection. */
-export class Connection {
+export class ProbeConnection {
   readonly socket: Socket;
   readonly answers: MessageStream;
   isClosed = false;
@@ -29,10 +29,10 @@ export class Connection {
   }
 
   /** `methods` are those of the requests that will be sent. The last one applies to all further requests. */
-  static async open(port: number, methods: readonly string[]): Promise<Connection> {
+  static async open(port: number, methods: readonly string[]): Promise<ProbeConnection> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     await once(socket, 'connect');
-    return new Connection(socket, methods);
+    return new ProbeConnection(socket, methods);
   }
 
   /** The bodies of all whole responses. */

@@ -3,12 +3,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { startService } from '../../../../application/service/index.ts';
 import { nodeHost } from '../../../../foundation/host/node/index.ts';
-import { fixedSource } from '../../config/index.ts';
-import { gateway } from '../../service.ts';
-import type { ReceivedRequest, Subject } from './probe.ts';
+import { fixedConfigSource } from '../../config/index.ts';
+import { gatewayService } from '../../service.ts';
+import type { ReceivedRequest, ServerUnderTest } from './probe.ts';
 
 /** Starts an upstream that records and echoes each complete request. */
-export async function startUpstream(): Promise<Subject> {
+export async function startUpstream(): Promise<ServerUnderTest> {
   const heard: ReceivedRequest[] = [];
   const server = createServer((request, response) => {
     const parts: Buffer[] = [];
@@ -32,10 +32,12 @@ export async function startUpstream(): Promise<Subject> {
 }
 
 /** Starts the gateway in front of a recording upstream. */
-export async function startGateway(): Promise<Subject> {
+export async function startGateway(): Promise<ServerUnderTest> {
   const upstream = await startUpstream();
   const definition = {
-    ...gateway(fixedSource({ routes: [{ prefix: '/probe', service: 'echo', rateLimit: false }] })),
+    ...gatewayService(
+      fixedConfigSource({ routes: [{ prefix: '/probe', service: 'echo', rateLimit: false }] }),
+    ),
     addresses: () => ({ echo: `http://127.0.0.1:${upstream.port}` }),
   };
   const service = await startService(definition, {

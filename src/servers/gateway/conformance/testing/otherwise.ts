@@ -1,19 +1,19 @@
 import { type ExpectedOutcome, isForwarded, isForwardedThenClosed, refused, refusedWith } from './case.ts';
 
-export type SubjectKind = 'reader' | 'service' | 'gateway';
+export type ServerUnderTestKind = 'reader' | 'service' | 'gateway';
 
-export interface Difference {
+export interface KnownDeviation {
   readonly expected: ExpectedOutcome;
   readonly why: string;
 }
 
 const differences = (
   ...groups: readonly (readonly [why: string, expected: ExpectedOutcome, names: readonly string[]])[]
-): ReadonlyMap<string, Difference> =>
+): ReadonlyMap<string, KnownDeviation> =>
   new Map(groups.flatMap(([why, expected, names]) => names.map((name) => [name, { expected, why }])));
 
 /** The rows on which a subject deviates from the table, and why that is harmless. */
-export const knownDeviations: Readonly<Record<SubjectKind, ReadonlyMap<string, Difference>>> = {
+export const knownDeviations: Readonly<Record<ServerUnderTestKind, ReadonlyMap<string, KnownDeviation>>> = {
   reader: differences([
     'It only reads: which paths and methods there are is decided behind it.',
     isForwarded,

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../../../foundation/ports/index.ts';
-import type { Subject } from './probe.ts';
+import type { ServerUnderTest } from './probe.ts';
 
 /** The proxies use their packages' defaults, except that upstream connections are kept alive. */
 const nginx = (folder: string, port: number, upstream: number): string => `
@@ -31,17 +31,17 @@ listen probe
   server echo 127.0.0.1:${upstream}
 `;
 
-export const startNginx = (upstream: Subject): Promise<Subject> =>
+export const startNginx = (upstream: ServerUnderTest): Promise<ServerUnderTest> =>
   startPeer(upstream, nginx, (file, folder) => ['nginx', '-p', folder, '-c', file]);
 
-export const startHaproxy = (upstream: Subject): Promise<Subject> =>
+export const startHaproxy = (upstream: ServerUnderTest): Promise<ServerUnderTest> =>
   startPeer(upstream, haproxy, (file) => ['haproxy', '-q', '-db', '-f', file]);
 
 async function startPeer(
-  upstream: Subject,
+  upstream: ServerUnderTest,
   config: (folder: string, port: number, upstream: number) => string,
   command: (file: string, folder: string) => readonly [string, ...string[]],
-): Promise<Subject> {
+): Promise<ServerUnderTest> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-conformance-'));
   const file = path.join(folder, 'config');
   const port = await freePort();

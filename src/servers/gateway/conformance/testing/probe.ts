@@ -1,5 +1,5 @@
-import { get, head, host } from './case.ts';
-import { Connection } from './connection.ts';
+import { get, probeHostLine, rawHttpHead } from './case.ts';
+import { ProbeConnection } from './connection.ts';
 
 /** A complete request as the upstream received it. */
 export interface ReceivedRequest {
@@ -8,14 +8,14 @@ export interface ReceivedRequest {
   readonly body: string;
 }
 
-export interface Subject {
+export interface ServerUnderTest {
   readonly port: number;
   /** All requests that reached the subject's upstream, or the subject itself if it has none. */
   readonly heard: ReceivedRequest[];
   stop(): Promise<void>;
 }
 
-export interface Observed {
+export interface ObservedOutcome {
   /** The statuses of all responses except that to the follow-up request. */
   readonly status: readonly number[];
   readonly interim: readonly number[];
@@ -30,18 +30,21 @@ let count = 0;
  * Sends a raw request and pipelines a second one, which must get its own response or none. With several
  * parts, each is sent after the previous one has been read.
  */
-export async function probe(subject: Subject, sent: string | readonly string[]): Promise<Observed> {
+export async function probe(
+  subject: ServerUnderTest,
+  sent: string | readonly string[],
+): Promise<ObservedOutcome> {
   const heardBefore = subject.heard.length;
   const parts = typeof sent === 'string' ? [sent] : sent;
   const marker = `next-${++count}`;
   const isHead = parts.join('').startsWith('HEAD');
-  const connection = await Connection.open(subject.port, [isHead ? 'HEAD' : 'GET', 'GET']);
+  const connection = await ProbeConnection.open(subject.port, [isHead ? 'HEAD' : 'GET', 'GET']);
   for (const part of parts.slice(0, -1)) {
     connection.socket.write(part, 'latin1');
-    await ask(subject);
+    await sendBarrierRequest(subject);
     if (connection.answers.messages.length > 0) break;
   }
-  const following = head(`GET /probe/${marker} HTTP/1.1`, host);
+  const following = rawHttpHead(`GET /probe/${marker} HTTP/1.1`, probeHostLine);
   if (/^Connection: upgrade/im.test(parts.join(''))) {
     // Later bytes may belong to another protocol, so a client waits for the response first.
     connection.socket.write(`${parts.at(-1)}`, 'latin1');
@@ -57,7 +60,7 @@ export async function probe(subject: Subject, sent: string | readonly string[]):
   const next = isAnswered ? 'answered' : connection.isClosed ? 'closed' : 'waits';
   connection.socket.destroy();
   // Send one more request as a barrier: once it completes, everything that the subject forwarded has arrived.
-  await ask(subject);
+  await sendBarrierRequest(subject);
   return {
     status: isAnswered ? final.slice(0, -1) : final,
     interim: status.filter((each) => each < 200),
@@ -67,9 +70,9 @@ export async function probe(subject: Subject, sent: string | readonly string[]):
 }
 
 /** Sends a request on another connection, whose response shows that the earlier input has been read. */
-export async function ask(subject: Subject): Promise<void> {
+export async function sendBarrierRequest(subject: ServerUnderTest): Promise<void> {
   const name = `other-${++count}`;
-  const other = await Connection.open(subject.port, ['GET']);
+  const other = await ProbeConnection.open(subject.port, ['GET']);
   other.socket.write(get().replace('/probe', `/probe/${name}`));
   await other.until(() => other.answers.whole > 0);
   other.socket.destroy();

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { type Message, MessageStream } from '../../../../network/http1/testing/index.ts';
-import type { ReceivedRequest, Subject } from './probe.ts';
+import { MessageStream, type ParsedHttpMessage } from '../../../../network/http1/testing/index.ts';
+import type { ReceivedRequest, ServerUnderTest } from './probe.ts';
 
 const bodyBytesMax = 1024 * 1024;
 
 /** The codec alone behind a socket. It responds with what it parsed, or with the parse error. */
-export async function startReader(): Promise<Subject> {
+export async function startReaderServer(): Promise<ServerUnderTest> {
   const heard: ReceivedRequest[] = [];
   const server = createServer((socket) => serve(socket, heard)).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -33,7 +33,7 @@ function serve(socket: Socket, heard: ReceivedRequest[]): void {
     isLast = true;
     answer(status, why);
   };
-  const serveOne = ({ about, body }: Message): void => {
+  const serveOne = ({ about, body }: ParsedHttpMessage): void => {
     const request = { method: String(about.method), target: String(about.target), body };
     heard.push(request);
     isLast = about.isKeptAlive === false;
@@ -44,7 +44,7 @@ function serve(socket: Socket, heard: ReceivedRequest[]): void {
     // Keep reading until the client has closed, because a reset could discard the response.
     if (isLast) return;
     stream.take(bytes);
-    while (!isLast && answered < stream.whole) serveOne(stream.messages[answered++] as Message);
+    while (!isLast && answered < stream.whole) serveOne(stream.messages[answered++] as ParsedHttpMessage);
     if (isLast) return;
     const { problem } = stream;
     if (problem !== undefined) refuse(problem.status, problem.message);

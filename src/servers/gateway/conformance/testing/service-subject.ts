@@ -1,11 +1,11 @@
 import { defineService, startService } from '../../../../application/service/index.ts';
 import { nodeHost } from '../../../../foundation/host/node/index.ts';
-import type { ReceivedRequest, Subject } from './probe.ts';
+import type { ReceivedRequest, ServerUnderTest } from './probe.ts';
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 
 /** Starts a service that echoes each request. */
-export async function startEcho(): Promise<Subject> {
+export async function startEchoService(): Promise<ServerUnderTest> {
   const heard: ReceivedRequest[] = [];
   const definition = defineService({
     name: 'echo',

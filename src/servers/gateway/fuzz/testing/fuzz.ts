@@ -1,18 +1,18 @@
 import type { Socket } from 'node:net';
 import type { Prng } from '../../../../foundation/std/index.ts';
-import { Connection } from '../../conformance/testing/connection.ts';
+import { ProbeConnection } from '../../conformance/testing/connection.ts';
 import { gatewayProcess } from '../../testing/gateway-process.ts';
 
 /** A fuzzer that sends different traffic through the gateway for each seed. */
-export interface Fuzz {
+export interface FuzzTarget {
   /** The address of the upstream behind the gateway. */
   readonly upstream: string;
-  /** Runs one case. Throws a `Fault` if a check fails. */
+  /** Runs one case. Throws a `FuzzFailure` if a check fails. */
   run(gatewayPort: number, seed: number): Promise<void>;
   stop(): void;
 }
 
-export class Fault extends Error {
+export class FuzzFailure extends Error {
   constructor(what: string, seen: Readonly<Record<string, unknown>>) {
     super(`${what}\n${JSON.stringify(seen, undefined, 2)}`);
   }
@@ -25,7 +25,7 @@ export interface FuzzOptions {
 }
 
 /** Runs cases in sequence against a new gateway. Resolves to the number of cases. */
-export async function runFuzz(fuzz: Fuzz, { seed, goesOn }: FuzzOptions): Promise<number> {
+export async function runFuzz(fuzz: FuzzTarget, { seed, goesOn }: FuzzOptions): Promise<number> {
   const routes = ['/up', '/probe'].map((prefix) => ({ prefix, service: 'up' }));
   // The client detects hangs. The gateway's timeout is longer, so that a busy machine causes no failure.
   const defaults = { rateLimit: false, timeoutMs: 30_000 } as const;
@@ -55,13 +55,13 @@ export async function runFuzz(fuzz: Fuzz, { seed, goesOn }: FuzzOptions): Promis
  * response, whatever that connection carried before.
  */
 export async function expectMarker(port: number, name: string): Promise<void> {
-  const client = await Connection.open(port, ['GET']);
+  const client = await ProbeConnection.open(port, ['GET']);
   client.socket.write(`GET /up/${name} HTTP/1.1\r\nHost: a\r\n\r\n`);
   await client.until(() => client.answers.whole > 0);
   client.socket.destroy();
   const [answer] = client.answers.messages;
   if (answer?.about.status !== 200 || !answer.body.includes(`/${name}`)) {
-    throw new Fault(`the request after it, ${name}, did not get its answer`, { answer });
+    throw new FuzzFailure(`the request after it, ${name}, did not get its answer`, { answer });
   }
 }
 

@@ -4,15 +4,15 @@ import type { AddressInfo } from 'node:net';
 import { Prng } from '../../../../foundation/std/index.ts';
 import { pick } from '../../../../foundation/std/testing/index.ts';
 import {
-  type Message,
   MessageStream,
   mutatedMessages,
   mutateText,
+  type ParsedHttpMessage,
 } from '../../../../network/http1/testing/index.ts';
-import { cases } from '../../conformance/testing/cases/index.ts';
-import { Connection } from '../../conformance/testing/connection.ts';
+import { conformanceCases } from '../../conformance/testing/cases/index.ts';
+import { ProbeConnection } from '../../conformance/testing/connection.ts';
 import { normalisePath } from '../../core/path.ts';
-import { expectMarker, Fault, type Fuzz, writeInPieces } from './fuzz.ts';
+import { expectMarker, FuzzFailure, type FuzzTarget, writeInPieces } from './fuzz.ts';
 
 interface ReceivedRequest {
   readonly method: string;
@@ -24,12 +24,12 @@ interface ReceivedRequest {
  * Fuzzes with mutated requests. Node's own parser reads what is forwarded and echoes it, which reveals
  * requests that the two parse differently, and misrouted responses.
  */
-export class RequestFuzz implements Fuzz {
+export class RequestFuzz implements FuzzTarget {
   readonly #heard: ReceivedRequest[] = [];
   /** Requests that the upstream could not parse, which the gateway should never have forwarded. */
   readonly #unread: string[] = [];
   /** The requests of the previous client, which disconnected early. They may still be in flight. */
-  #leftBehind: readonly Message[] = [];
+  #leftBehind: readonly ParsedHttpMessage[] = [];
   readonly #server: Server;
 
   private constructor() {
@@ -76,7 +76,7 @@ export class RequestFuzz implements Fuzz {
     const whole = sent.messages.slice(0, sent.whole);
     this.#heard.length = 0;
 
-    const client = await Connection.open(
+    const client = await ProbeConnection.open(
       gatewayPort,
       sent.messages.map(({ about }) => String(about.method)),
     );
@@ -89,7 +89,8 @@ export class RequestFuzz implements Fuzz {
     client.socket.destroy();
     await expectMarker(gatewayPort, `after-${seed}`);
 
-    const fault = (what: string): Fault => new Fault(what, { sent: text, answers, heard: this.#heard });
+    const fault = (what: string): FuzzFailure =>
+      new FuzzFailure(what, { sent: text, answers, heard: this.#heard });
     const unread = this.#unread.splice(0).join(', ');
     // Node supports only some methods, and a body is partly forwarded before an error in it is found.
     const isKnown = sent.messages.every(({ about }) => METHODS.includes(String(about.method)));
@@ -114,16 +115,16 @@ export class RequestFuzz implements Fuzz {
 
 function mutatedRequests(prng: Prng): string {
   if (prng.chance(0.5)) return mutatedMessages(prng, 'requests', ['/up/1', '/up/2', '/up/3']);
-  const { sent } = pick(prng, cases);
+  const { sent } = pick(prng, conformanceCases);
   return mutateText(prng, typeof sent === 'string' ? sent : sent.join(''));
 }
 
-function finalAnswers({ answers }: Connection): Message[] {
+function finalAnswers({ answers }: ProbeConnection): ParsedHttpMessage[] {
   return answers.messages.slice(0, answers.whole).filter(({ about }) => Number(about.status) >= 200);
 }
 
 /** Compares a sent and a received request, allowing for path normalisation and prefix stripping. */
-function isSame({ about, body }: Message, heard: ReceivedRequest): boolean {
+function isSame({ about, body }: ParsedHttpMessage, heard: ReceivedRequest): boolean {
   const { method, target } = about as { readonly method: string; readonly target: string };
   const [, asked = '', query = ''] = /^([^?]*)(.*)$/s.exec(target) ?? [];
   const plain = normalisePath(asked);

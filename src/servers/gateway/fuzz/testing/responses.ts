@@ -2,15 +2,19 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { Prng } from '../../../../foundation/std/index.ts';
 import { pick } from '../../../../foundation/std/testing/index.ts';
-import { type Message, MessageStream, mutatedMessages } from '../../../../network/http1/testing/index.ts';
-import { Connection } from '../../conformance/testing/connection.ts';
-import { expectMarker, Fault, type Fuzz, markerResponse } from './fuzz.ts';
+import {
+  MessageStream,
+  mutatedMessages,
+  type ParsedHttpMessage,
+} from '../../../../network/http1/testing/index.ts';
+import { ProbeConnection } from '../../conformance/testing/connection.ts';
+import { expectMarker, FuzzFailure, type FuzzTarget, markerResponse } from './fuzz.ts';
 
 /**
  * Fuzzes with mutated responses. The client gets an unambiguous response, an error or a cut-off, and no byte
  * ever becomes part of the response to another request.
  */
-export class ResponseFuzz implements Fuzz {
+export class ResponseFuzz implements FuzzTarget {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #answer = Buffer.alloc(0);
@@ -45,24 +49,24 @@ export class ResponseFuzz implements Fuzz {
     this.#answer = Buffer.from(text, 'latin1');
     const said = new MessageStream([method]);
     said.take(this.#answer);
-    const isFinal = ({ about }: Message): boolean => Number(about.status) >= 200;
+    const isFinal = ({ about }: ParsedHttpMessage): boolean => Number(about.status) >= 200;
     const first = said.messages.findIndex(isFinal);
     this.#hasEnd = first >= 0 && first < said.whole;
 
-    const client = await Connection.open(gatewayPort, [method, 'GET']);
+    const client = await ProbeConnection.open(gatewayPort, [method, 'GET']);
     const behind = `behind-${seed}`;
     client.socket.write(
       `${method} /up/answer HTTP/1.1\r\nHost: a\r\n${method === 'POST' ? 'Content-Length: 0\r\n' : ''}\r\n` +
         `GET /up/${behind} HTTP/1.1\r\nHost: a\r\n\r\n`,
     );
-    const answers = (): Message[] =>
+    const answers = (): ParsedHttpMessage[] =>
       client.answers.messages.slice(0, client.answers.whole).filter((each) => isFinal(each));
     await client.until(() => answers().length === 2);
     const got = answers();
     client.socket.destroy();
     await expectMarker(gatewayPort, `after-${seed}`);
 
-    const fault = (what: string): Fault => new Fault(what, { method, said: text, got });
+    const fault = (what: string): FuzzFailure => new FuzzFailure(what, { method, said: text, got });
     if (got.length < 2 && !client.isClosed) throw fault('an answer is missing');
     if (got[1] !== undefined && got[1].body !== `/${behind}`) throw fault('the next answer is astray');
     const [one] = got;

@@ -4,15 +4,21 @@ import { type ServiceUnderTest, startUnderTest } from '../../../../application/s
 import { createCalls, fixedDiscovery, instanceAt } from '../../../../network/calls/index.ts';
 import { KeySet } from '../../../../network/identity/index.ts';
 import type { GatewayConfig, RouteTerms } from '../../../../operations/topology/index.ts';
-import { ActiveConfig } from '../../active-config.ts';
+import { ActiveGatewayConfig } from '../../active-config.ts';
 import { gatewayDefaults, gatewayRules } from '../../config/index.ts';
 import { ConnectionPool } from '../../forward/pool.ts';
 import { createCrossWorkerState } from '../../workers/sharing.ts';
 import { forwardGrpc } from '../forward.ts';
-import { type echoHandlers, host, Instance, type Subject, subjectService } from './subject.ts';
+import {
+  type echoHandlers,
+  GrpcTestInstance,
+  grpcTestHost,
+  type TestServiceClient,
+  testGrpcService,
+} from './subject.ts';
 
 /** Instances, a gateway and its clients, all taken down by `clear`. */
-export class Stage {
+export class GrpcGatewayFixture {
   readonly #cleanups: (() => unknown)[] = [];
 
   later(cleanup: () => unknown): void {
@@ -23,8 +29,8 @@ export class Stage {
     for (const cleanup of this.#cleanups.splice(0).reverse()) await cleanup();
   }
 
-  async instance(handlers: Partial<typeof echoHandlers> = {}): Promise<Instance> {
-    const instance = new Instance(handlers);
+  async instance(handlers: Partial<typeof echoHandlers> = {}): Promise<GrpcTestInstance> {
+    const instance = new GrpcTestInstance(handlers);
     await instance.start();
     this.later(() => instance.kill());
     return instance;
@@ -41,19 +47,19 @@ export class Stage {
       id: `subject-${index + 1}`,
     }));
     const calls = createCalls({
-      host,
+      host: grpcTestHost,
       discovery: fixedDiscovery({ subject: instances }),
     });
-    const routes = [{ prefix: `/${subjectService.typeName}`, service: 'subject', ...terms }];
+    const routes = [{ prefix: `/${testGrpcService.typeName}`, service: 'subject', ...terms }];
     const connections = await calls.grpcConnections();
-    const sharing = await createCrossWorkerState(1, host.random);
+    const sharing = await createCrossWorkerState(1, grpcTestHost.random);
     const keys = new KeySet([sharing.signingKey]);
-    const pool = new ConnectionPool(host.clock);
+    const pool = new ConnectionPool(grpcTestHost.clock);
     const gateway = await startUnderTest({
       forwardGrpc({ log }) {
         const rules = gatewayRules({ routes, ...config }, gatewayDefaults({}));
-        const activeConfig = new ActiveConfig(
-          { host, calls, log, pool, keys, isLab: false, sharing },
+        const activeConfig = new ActiveGatewayConfig(
+          { host: grpcTestHost, calls, log, pool, keys, isLab: false, sharing },
           rules,
         );
         return (call) => forwardGrpc(call, activeConfig, connections);
@@ -67,10 +73,13 @@ export class Stage {
   }
 
   /** Creates a typed client of the test service at a fixed address. */
-  client(address: string, service = subjectService): Subject {
-    const calls = createCalls({ host, discovery: fixedDiscovery({ it: [instanceAt('it', address)] }) });
+  client(address: string, service = testGrpcService): TestServiceClient {
+    const calls = createCalls({
+      host: grpcTestHost,
+      discovery: fixedDiscovery({ it: [instanceAt('it', address)] }),
+    });
     this.later(() => calls.close());
-    return createClient(service, calls.transport('it')) as unknown as Subject;
+    return createClient(service, calls.transport('it')) as unknown as TestServiceClient;
   }
 
   /** Opens a raw HTTP/2 session, for requests that a typed client cannot send. */
@@ -89,7 +98,7 @@ export interface RawResponse {
   readonly body: Buffer;
 }
 
-export function post(
+export function postGrpcRequest(
   session: http2.ClientHttp2Session,
   headers: http2.OutgoingHttpHeaders,
   body: Buffer,

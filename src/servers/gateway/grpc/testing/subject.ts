@@ -5,15 +5,15 @@ import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import { type GrpcCall, GrpcServer, grpcService, serverOptions } from '../../../../network/grpc/index.ts';
 import { textService } from '../../../../network/grpc/testing/index.ts';
 
-export const host = nodeHost({ faultsAllowed: false });
+export const grpcTestHost = nodeHost({ faultsAllowed: false });
 
-export interface Text {
+export interface TextMessage {
   readonly value: string;
 }
 
-type Texts = AsyncIterable<Text>;
+type Texts = AsyncIterable<TextMessage>;
 
-export const subjectService = textService('test.Subject', [
+export const testGrpcService = textService('test.Subject', [
   { name: 'Say' },
   { name: 'Gather', clientStreaming: true },
   { name: 'List', serverStreaming: true },
@@ -21,10 +21,10 @@ export const subjectService = textService('test.Subject', [
 ]);
 
 /** The methods of the test service, as its typed client exposes them. */
-export interface Subject {
-  say(request: Text, options?: SubjectOptions): Promise<Text>;
-  gather(requests: Texts, options?: SubjectOptions): Promise<Text>;
-  list(request: Text, options?: SubjectOptions): Texts;
+export interface TestServiceClient {
+  say(request: TextMessage, options?: SubjectOptions): Promise<TextMessage>;
+  gather(requests: Texts, options?: SubjectOptions): Promise<TextMessage>;
+  list(request: TextMessage, options?: SubjectOptions): Texts;
   chat(requests: Texts, options?: SubjectOptions): Texts;
 }
 
@@ -36,24 +36,24 @@ export interface SubjectOptions {
 
 /** Echoes its input in every kind of call. A test may override that. */
 export const echoHandlers = {
-  async say({ value }: Text, _call: GrpcCall): Promise<Text> {
+  async say({ value }: TextMessage, _call: GrpcCall): Promise<TextMessage> {
     return { value };
   },
-  async gather(requests: Texts, _call: GrpcCall): Promise<Text> {
+  async gather(requests: Texts, _call: GrpcCall): Promise<TextMessage> {
     const values: string[] = [];
     for await (const { value } of requests) values.push(value);
     return { value: values.join(' ') };
   },
-  async *list({ value }: Text, _call: GrpcCall): AsyncGenerator<Text> {
+  async *list({ value }: TextMessage, _call: GrpcCall): AsyncGenerator<TextMessage> {
     for (const word of value.split(' ')) yield { value: word };
   },
-  async *chat(requests: Texts, _call: GrpcCall): AsyncGenerator<Text> {
+  async *chat(requests: Texts, _call: GrpcCall): AsyncGenerator<TextMessage> {
     for await (const { value } of requests) yield { value };
   },
 };
 
 /** An instance of the subject behind the gateway. */
-export class Instance {
+export class GrpcTestInstance {
   readonly grpc: GrpcServer;
   /** The flow-control window is small, so that the gateway has to apply backpressure to its client. */
   readonly server = http2.createServer({ ...serverOptions, settings: { initialWindowSize: 65_535 } });
@@ -61,8 +61,8 @@ export class Instance {
   port = 0;
 
   constructor(handlers: Partial<typeof echoHandlers>) {
-    const services = [grpcService(subjectService, { ...echoHandlers, ...handlers } as never)];
-    this.grpc = new GrpcServer({ clock: host.clock, services });
+    const services = [grpcService(testGrpcService, { ...echoHandlers, ...handlers } as never)];
+    this.grpc = new GrpcServer({ clock: grpcTestHost.clock, services });
     this.grpc.attach(this.server);
     this.server.on('session', (session) => {
       this.sessions.add(session);

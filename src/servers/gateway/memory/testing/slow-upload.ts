@@ -5,7 +5,7 @@ import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 const part = Buffer.alloc(256 * 1024, 'x');
 
 /** Uploads at full speed to an upstream that reads at a limited rate. */
-export async function slowUpload(options: {
+export async function measureSlowUpload(options: {
   readonly bodyBytes: number;
   readonly bytesPerS: number;
 }): Promise<MemoryUsage> {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { PositionHistory } from './positions.ts';
+import { WalPositionHistory } from './positions.ts';
 
 const at = (requestedAtMs: number, lsn: bigint, timeline = '1/1') => ({ timeline, lsn, requestedAtMs });
 
 it('a stale read needs the first position that was requested within its bound', () => {
-  const history = new PositionHistory(3);
+  const history = new WalPositionHistory(3);
   for (const position of [at(0, 5n), at(100, 10n), at(200, 20n), at(300, 30n)]) history.add(position);
   const required = [0, 100, 101, 300, 301].map((sinceMs) => history.requiredFor(sinceMs)?.lsn);
   expect(required).toEqual([10n, 10n, 20n, 30n, undefined]);
@@ -13,7 +13,7 @@ it('a stale read needs the first position that was requested within its bound', 
 });
 
 it('positions are discarded when the timeline changes', () => {
-  const history = new PositionHistory(3);
+  const history = new WalPositionHistory(3);
   history.add(at(100, 50n));
   history.add(at(200, 40n, '1/2'));
   expect(history.requiredFor(0)).toEqual(at(200, 40n, '1/2'));

@@ -12,7 +12,7 @@ export interface WalPosition {
   readonly requestedAtMs: number;
 }
 
-export class PositionHistory {
+export class WalPositionHistory {
   readonly #lengthMax: number;
   /** The oldest comes first. All are of one timeline. */
   #positions: WalPosition[] = [];

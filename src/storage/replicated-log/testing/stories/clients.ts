@@ -1,10 +1,10 @@
-import { CoreNetwork } from '../core-network.ts';
+import { ManualRaftNetwork } from '../core-network.ts';
 import { AnnotatedRun } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 export function linearizableReadExample(): string {
-  const network = CoreNetwork.ready(three);
+  const network = ManualRaftNetwork.ready(three);
   const story = new AnnotatedRun(network, 'A read is confirmed by a heartbeat');
   story.elect('r3');
   network.propose('r3', 'x');
@@ -34,7 +34,7 @@ export function linearizableReadExample(): string {
 }
 
 export function clientRetryExample(): string {
-  const network = CoreNetwork.ready(three);
+  const network = ManualRaftNetwork.ready(three);
   const story = new AnnotatedRun(network, 'A command that is proposed again takes effect once');
   story.elect('r3');
   network.settle();

@@ -1,10 +1,10 @@
-import { CoreNetwork } from '../core-network.ts';
+import { ManualRaftNetwork } from '../core-network.ts';
 import { AnnotatedRun } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 export function wipedDiskExample(): string {
-  const network = CoreNetwork.ready(three);
+  const network = ManualRaftNetwork.ready(three);
   const story = new AnnotatedRun(network, 'A replica with a new disk asks before it votes');
   story.elect('r3');
   network.cut('r1', 'r3');
@@ -44,7 +44,7 @@ export function wipedDiskExample(): string {
 }
 
 export function tornWritesExample(): string {
-  const network = CoreNetwork.ready(three);
+  const network = ManualRaftNetwork.ready(three);
   const story = new AnnotatedRun(network, 'The power fails, and two of three journals have a torn end');
   story.elect('r3');
   network.propose('r3', 'x');

@@ -1,5 +1,5 @@
 import type { LogRecord } from '../../records.ts';
-import { CoreNetwork } from '../core-network.ts';
+import { ManualRaftNetwork } from '../core-network.ts';
 import { parseEntries } from '../entries.ts';
 import { AnnotatedRun } from '../story.ts';
 
@@ -31,7 +31,7 @@ export function raftFigure7Example(): string {
     f: journal(3, '1 1 1 2 2 2 3 3 3 3 3'),
     leader: journal(7, '1 1 1 4 4 5 5 6 6 6'),
   };
-  const network = CoreNetwork.ready(Object.keys(journals), { journals });
+  const network = ManualRaftNetwork.ready(Object.keys(journals), { journals });
   const story = new AnnotatedRun(network, 'A leader brings every log in line (Raft, figure 7)');
   story.say(
     'The logs of figure 7 in the Raft paper, as they would stand in journals. Each number is an entry:',
@@ -63,7 +63,7 @@ export function raftFigure7Example(): string {
  * Runs figure 8 of the Raft paper until S1 leads again, in term 4, and has sent its entry of term 2 to the
  * others.
  */
-function untilCounted(): CoreNetwork {
+function untilCounted(): ManualRaftNetwork {
   const journals = {
     S1: journal(3, '1 2x'),
     S2: journal(2, '1 2x'),
@@ -72,7 +72,7 @@ function untilCounted(): CoreNetwork {
     S5: journal(3, '1 3y'),
   };
   const options = { journals, recallPatienceMs: 0, buffers: { batchBytesMax: 1 } };
-  return CoreNetwork.ready(Object.keys(journals), options, ['S1', 'S2', 'S3', 'S4']);
+  return ManualRaftNetwork.ready(Object.keys(journals), options, ['S1', 'S2', 'S3', 'S4']);
 }
 
 export function raftFigure8Example(): string {

@@ -1,6 +1,6 @@
 import type { CausalHistory } from '../history.ts';
-import { at } from '../ints.ts';
-import { code } from '../operation.ts';
+import { elementAt } from '../ints.ts';
+import { operationCodes } from '../operation.ts';
 import type { HistoryColumns } from '../recorder.ts';
 
 export interface DecodedOperation {
@@ -13,7 +13,7 @@ export interface DecodedOperation {
 }
 
 /** The values of `source` for a read that saw no write. */
-export const initial = -1;
+export const initialStateSource = -1;
 export const unreportedDelete = -2;
 
 export interface DecodedHistory {
@@ -29,46 +29,54 @@ export function decodeHistory(history: CausalHistory): DecodedHistory {
   const columns = history.columns();
   const operations = [...columns.code.keys()].map((index) => operationOf(columns, index));
   const source = operations.map(({ type }, index) => {
-    const mark = at(columns.mark, index);
-    return type !== 'read' || mark < 0 ? unreportedDelete : at(columns.writer, mark);
+    const mark = elementAt(columns.mark, index);
+    return type !== 'read' || mark < 0 ? unreportedDelete : elementAt(columns.writer, mark);
   });
   const isWellFormed = operations.every((operation, index) => {
     if (operation.type !== 'read' || source[index] === unreportedDelete) return true;
     const write = operations[source[index] as number];
-    const wanted = at(columns.code, index) === code.get ? 'put' : 'delete';
+    const wanted = elementAt(columns.code, index) === operationCodes.get ? 'put' : 'delete';
     return write?.type === wanted && write.key === operation.key;
   });
   return { operations, source, isWellFormed: isWellFormed && hasEqualFinals(columns) };
 }
 
 function operationOf(columns: HistoryColumns, index: number): DecodedOperation {
-  const kind = at(columns.code, index);
-  const session = at(columns.session, index);
-  const isRead = kind === code.get || kind === code.absent;
+  const kind = elementAt(columns.code, index);
+  const session = elementAt(columns.session, index);
+  const isRead = kind === operationCodes.get || kind === operationCodes.absent;
   const before = [...columns.code.keys()].filter((other) => {
     const isInReach =
-      session < 0 ? at(columns.session, other) >= 0 : at(columns.session, other) === session;
+      session < 0 ? elementAt(columns.session, other) >= 0 : elementAt(columns.session, other) === session;
     return isInReach && (session < 0 || other < index) && isAcknowledged(columns, other);
   });
   return {
-    type: isRead ? 'read' : kind === code.put || kind === code.unknownPut ? 'put' : 'delete',
+    type: isRead
+      ? 'read'
+      : kind === operationCodes.put || kind === operationCodes.unknownPut
+        ? 'put'
+        : 'delete',
     isAcknowledged: isAcknowledged(columns, index),
-    key: at(columns.key, index),
+    key: elementAt(columns.key, index),
     before,
   };
 }
 
 function isAcknowledged(columns: HistoryColumns, index: number): boolean {
-  return at(columns.code, index) !== code.unknownPut && at(columns.code, index) !== code.unknownDelete;
+  return (
+    elementAt(columns.code, index) !== operationCodes.unknownPut &&
+    elementAt(columns.code, index) !== operationCodes.unknownDelete
+  );
 }
 
 function hasEqualFinals({ session, key, code: kinds, mark }: HistoryColumns): boolean {
   const held = new Map<number, number>();
   return [...session.keys()].every((index) => {
-    if (at(session, index) >= 0) return true;
-    const value = at(kinds, index) === code.get ? at(mark, index) : initial;
-    const other = held.get(at(key, index)) ?? value;
-    held.set(at(key, index), other);
+    if (elementAt(session, index) >= 0) return true;
+    const value =
+      elementAt(kinds, index) === operationCodes.get ? elementAt(mark, index) : initialStateSource;
+    const other = held.get(elementAt(key, index)) ?? value;
+    held.set(elementAt(key, index), other);
     return other === value;
   });
 }

@@ -1,9 +1,9 @@
 import { must } from '../../../../foundation/std/index.ts';
 import type { ViolationKind } from '../kind.ts';
 import { type DecodedHistory, decodeHistory, unreportedDelete } from './decoded.ts';
-import { historyOf, type RecordedOperation } from './recorded.ts';
+import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 import { happensBefore } from './reference.ts';
-import type { Relation } from './relation.ts';
+import type { BinaryRelation } from './relation.ts';
 
 /**
  * A reference implementation of the session guarantees (Terry et al., 1994). It finds those that are violated
@@ -12,11 +12,11 @@ import type { Relation } from './relation.ts';
 export class SessionGuarantees {
   readonly #recorded: readonly RecordedOperation[];
   readonly #decoded: DecodedHistory;
-  readonly #past: Relation;
+  readonly #past: BinaryRelation;
 
   constructor(recorded: readonly RecordedOperation[]) {
     this.#recorded = recorded;
-    this.#decoded = decodeHistory(historyOf(recorded));
+    this.#decoded = decodeHistory(buildCausalHistory(recorded));
     this.#past = happensBefore(this.#decoded);
   }
 

@@ -5,7 +5,7 @@ import { SessionGuarantees } from './guarantees.ts';
 import type { RecordedOperation } from './recorded.ts';
 
 /** A kind of store bug, modelled as a change to a correct history. */
-export interface Mutation {
+export interface CausalHistoryMutation {
   readonly name: string;
   readonly kind: ViolationKind;
   /** Yields every variant of the history with this mutation. */
@@ -17,7 +17,7 @@ export interface Mutation {
 type Put = Extract<CausalOperation, { type: 'put' }>;
 
 /** A mutation in which a read returns an older value, and so violates exactly one guarantee. */
-function stale(name: string, kind: ViolationKind): Mutation {
+function stale(name: string, kind: ViolationKind): CausalHistoryMutation {
   return {
     name,
     kind,
@@ -41,7 +41,7 @@ function stale(name: string, kind: ViolationKind): Mutation {
  * A mutation in which a read finds nothing, although a value is in its causal past and the key was never
  * deleted.
  */
-function lost(name: string, kind: ViolationKind): Mutation {
+function lost(name: string, kind: ViolationKind): CausalHistoryMutation {
   return {
     name,
     kind,
@@ -60,7 +60,7 @@ function lost(name: string, kind: ViolationKind): Mutation {
   };
 }
 
-export const mutations: readonly Mutation[] = [
+export const causalHistoryMutations: readonly CausalHistoryMutation[] = [
   stale('a read of a value overwritten in its causal past', 'causal-order'),
   stale('a read that misses an own write', 'read-your-writes'),
   stale('non-monotonic reads', 'monotonic-reads'),

@@ -1,7 +1,7 @@
 import { must, Prng } from '../../../../foundation/std/index.ts';
 import type { CausalHistory, CausalOperation } from '../history.ts';
 import { ModelStore } from './model-store.ts';
-import { historyOf, type RecordedOperation } from './recorded.ts';
+import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 
 /** A history of the model store, short by default and usually mutated. */
 export function randomHistory(seed: number, operationsMax = 14): CausalHistory {
@@ -22,7 +22,7 @@ export function randomHistory(seed: number, operationsMax = 14): CausalHistory {
   const operations = Array.from({ length: 3 + prng.below(operationsMax - 2) }, () => store.next());
   for (let changes = prng.below(6); changes > 0; changes--) changeSome(prng, operations);
   if (keys * replicas <= 4 && prng.chance(0.5)) operations.push(...store.end());
-  return historyOf(operations);
+  return buildCausalHistory(operations);
 }
 
 function changeSome(prng: Prng, operations: RecordedOperation[]): void {

@@ -9,7 +9,7 @@ export interface RecordedOperation {
   readonly isFinal?: boolean;
 }
 
-export function historyOf(operations: readonly RecordedOperation[]): CausalHistory {
+export function buildCausalHistory(operations: readonly RecordedOperation[]): CausalHistory {
   const history = new CausalHistory();
   for (const { session, operation, isFinal } of operations) {
     if (isFinal === true) addFinal(history, session, operation);

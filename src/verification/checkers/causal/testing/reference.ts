@@ -3,10 +3,10 @@ import {
   type DecodedHistory,
   type DecodedOperation,
   decodeHistory,
-  initial,
+  initialStateSource,
   unreportedDelete,
 } from './decoded.ts';
-import { Relation } from './relation.ts';
+import { BinaryRelation } from './relation.ts';
 
 /**
  * Causal consistency by its definition (Biswas and Enea, 2019), for small histories: happens-before is the
@@ -25,7 +25,7 @@ export function isCausal(history: CausalHistory): boolean {
       (each) => each >= first && isUntold({ operations, source: chosen }, each),
     );
     if (read === undefined) return true;
-    const choices = [initial, ...deletesOf(operations, read)];
+    const choices = [initialStateSource, ...deletesOf(operations, read)];
     return choices.some((choice) => tryFrom(read + 1, chosen.with(read, choice)));
   };
   return isWellFormed && tryFrom(0, source);
@@ -75,7 +75,7 @@ function isConsistent({ operations, source }: SourcedHistory): boolean {
     if (saw === unreportedDelete) continue;
     for (const write of writesBefore(operations, past, read)) {
       if (write === saw) continue;
-      if (saw === initial) return false;
+      if (saw === initialStateSource) return false;
       // A stand-in is not ordered before a delete that a read saw, because it may represent that same delete.
       if (operations[write]?.type === 'stand-in' && operations[saw]?.type !== 'put') continue;
       order.add(write, saw);
@@ -105,7 +105,7 @@ function isUntold({ operations, source }: SourcedHistory, read: number): boolean
 }
 
 /** Returns the reads that saw one of several possible deletes. */
-function unsettled({ operations, source }: SourcedHistory, past: Relation): readonly number[] {
+function unsettled({ operations, source }: SourcedHistory, past: BinaryRelation): readonly number[] {
   return [...source.keys()].filter(
     (read) => isUntold({ operations, source }, read) && writesBefore(operations, past, read).length > 0,
   );
@@ -113,7 +113,7 @@ function unsettled({ operations, source }: SourcedHistory, past: Relation): read
 
 function isPossible(
   operations: readonly DecodedOperation[],
-  past: Relation,
+  past: BinaryRelation,
   write: number,
   read: number,
 ): boolean {
@@ -127,7 +127,7 @@ function isPossible(
 /** The writes of a read's key that happened before it. */
 function writesBefore(
   operations: readonly DecodedOperation[],
-  past: Relation,
+  past: BinaryRelation,
   read: number,
 ): readonly number[] {
   return [...operations.keys()].filter((write) => {
@@ -142,8 +142,8 @@ function deletesOf(operations: readonly DecodedOperation[], read: number): reado
   );
 }
 
-export function happensBefore({ operations, source }: SourcedHistory): Relation {
-  const relation = new Relation(operations.length);
+export function happensBefore({ operations, source }: SourcedHistory): BinaryRelation {
+  const relation = new BinaryRelation(operations.length);
   for (const [operation, { before }] of operations.entries()) {
     for (const earlier of before) relation.add(earlier, operation);
     const saw = source[operation];

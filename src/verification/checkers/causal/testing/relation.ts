@@ -1,5 +1,5 @@
 /** A binary relation over the numbers from 0, as a bit matrix. */
-export class Relation {
+export class BinaryRelation {
   readonly #count: number;
   readonly #width: number;
   readonly #rows: Int32Array;
@@ -20,8 +20,8 @@ export class Relation {
   }
 
   /** Returns the transitive closure, by Warshall's algorithm. */
-  closure(): Relation {
-    const closed = new Relation(this.#count);
+  closure(): BinaryRelation {
+    const closed = new BinaryRelation(this.#count);
     closed.#rows.set(this.#rows);
     for (let middle = 0; middle < this.#count; middle++) {
       for (let one = 0; one < this.#count; one++) if (closed.has(one, middle)) closed.#join(one, middle);

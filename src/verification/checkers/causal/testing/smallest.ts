@@ -2,7 +2,7 @@ import { must } from '../../../../foundation/std/index.ts';
 import type { CausalOperation } from '../history.ts';
 import type { Mark } from '../recorder.ts';
 import { SessionGuarantees } from './guarantees.ts';
-import { historyOf, type RecordedOperation } from './recorded.ts';
+import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 import { isCausal } from './reference.ts';
 
 /**
@@ -44,7 +44,7 @@ export function isInconsistent(operations: readonly RecordedOperation[], way: Vi
 }
 
 function isWrongIn(operations: readonly RecordedOperation[], way: ViolationCategory): boolean {
-  if (way === 'conflict') return !isCausal(historyOf(operations));
+  if (way === 'conflict') return !isCausal(buildCausalHistory(operations));
   const guarantees = new SessionGuarantees(operations);
   if (way === 'circular') return !guarantees.isAcyclic();
   return [...guarantees.brokenReads()].some(([read]) => {

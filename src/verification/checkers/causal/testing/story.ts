@@ -1,6 +1,6 @@
 import { must } from '../../../../foundation/std/index.ts';
 import type { CausalHistory, CausalOperation } from '../history.ts';
-import { historyOf, type RecordedOperation } from './recorded.ts';
+import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 
 /**
  * Parses a history with one line per session. `lose` is a put whose response was lost, and `absent` a get
@@ -27,7 +27,7 @@ export function parseHistory(story: string): CausalHistory {
           isFinal: end !== undefined,
         }));
     });
-  return historyOf(recorded);
+  return buildCausalHistory(recorded);
 }
 
 function operationOf(call: string): CausalOperation {

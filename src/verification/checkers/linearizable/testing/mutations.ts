@@ -4,7 +4,7 @@ import type { TicketOutput } from '../models/tickets.ts';
 import type { TimedOperation } from '../operation.ts';
 
 /** A kind of bug, modelled as a change to a correct history. */
-export interface Mutation<Input, Output> {
+export interface HistoryMutation<Input, Output> {
   readonly name: string;
   /** Yields every variant of the history with this mutation. Some of them are still correct. */
   changed(
@@ -18,7 +18,7 @@ type Change<Input, Output> = (
 ) => readonly [TimedOperation<Input, Output>, TimedOperation<Input, Output>] | undefined;
 
 /** A mutation that changes two operations together, for every pair. */
-function pairs<Input, Output>(name: string, change: Change<Input, Output>): Mutation<Input, Output> {
+function pairs<Input, Output>(name: string, change: Change<Input, Output>): HistoryMutation<Input, Output> {
   return {
     name,
     *changed(history) {
@@ -35,7 +35,7 @@ function pairs<Input, Output>(name: string, change: Change<Input, Output>): Muta
 function singles<Input, Output>(
   name: string,
   change: (one: TimedOperation<Input, Output>) => TimedOperation<Input, Output> | undefined,
-): Mutation<Input, Output> {
+): HistoryMutation<Input, Output> {
   return {
     name,
     *changed(history) {
@@ -59,7 +59,7 @@ function answering<Input, Output>(
 function exchanging<Input, Output>(
   name: string,
   isMeant: (one: TimedOperation<Input, Output>) => boolean,
-): Mutation<Input, Output> {
+): HistoryMutation<Input, Output> {
   return pairs(name, (one, other) => {
     if (!isMeant(one) || !isMeant(other) || one.answer === undefined || other.answer === undefined)
       return undefined;
@@ -73,7 +73,7 @@ function exchanging<Input, Output>(
 function missing<Input, Output>(
   name: string,
   isMeant: (one: TimedOperation<Input, Output>) => boolean,
-): Mutation<Input, Output> {
+): HistoryMutation<Input, Output> {
   return {
     name,
     *changed(history) {
@@ -86,7 +86,7 @@ function missing<Input, Output>(
 function early<Input, Output>(
   name: string,
   isMeant: (one: TimedOperation<Input, Output>, other: TimedOperation<Input, Output>) => boolean,
-): Mutation<Input, Output> {
+): HistoryMutation<Input, Output> {
   return pairs(name, (one, other) => {
     if (one.answer === undefined || !isMeant(one, other)) return undefined;
     const { output } = one.answer;
@@ -96,7 +96,7 @@ function early<Input, Output>(
   });
 }
 
-export const registerMutations: readonly Mutation<RegisterInput, RegisterOutput>[] = [
+export const registerMutations: readonly HistoryMutation<RegisterInput, RegisterOutput>[] = [
   pairs('a read of another value that was written', (read, write) => {
     if (read.input.type !== 'read' || write.input.type !== 'write') return undefined;
     const changed = answering(read, write.input.value);
@@ -123,7 +123,7 @@ export const registerMutations: readonly Mutation<RegisterInput, RegisterOutput>
   ),
 ];
 
-export const storeMutations: readonly Mutation<KeyValueInput, RegisterOutput>[] = [
+export const storeMutations: readonly HistoryMutation<KeyValueInput, RegisterOutput>[] = [
   pairs('a get of an older value of the key', (get, put) => {
     const isOfKey = get.input.key === put.input.key && put.callMs < get.callMs;
     if (get.input.type !== 'get' || put.input.type !== 'put' || !isOfKey) return undefined;
@@ -141,7 +141,7 @@ export const storeMutations: readonly Mutation<KeyValueInput, RegisterOutput>[] 
   missing('a delete that no client sent', ({ input }) => input.type === 'delete'),
 ];
 
-export const ticketMutations: readonly Mutation<string, TicketOutput>[] = [
+export const ticketMutations: readonly HistoryMutation<string, TicketOutput>[] = [
   pairs('a number given twice', (one, other) => {
     if (typeof one.answer?.output !== 'number' || typeof other.answer?.output !== 'number')
       return undefined;

@@ -34,7 +34,11 @@ export const randomRegister = (prng: Prng): AtomicRegister => new AtomicRegister
 export const randomStore = (prng: Prng): AtomicStore => new AtomicStore(1 + prng.below(3));
 export const randomTickets = (prng: Prng): AtomicTickets => new AtomicTickets(2 + prng.below(12));
 
-export const models = { register: registerModel(), store: keyValueModel, tickets: ticketModel() };
+export const linearizabilityModels = {
+  register: registerModel(),
+  store: keyValueModel,
+  tickets: ticketModel(),
+};
 
 function changeSome<Input, Output>(prng: Prng, history: TimedOperation<Input, Output>[]): void {
   const index = prng.below(history.length);

@@ -4,7 +4,7 @@ import type { LogViolationKind } from '../violation.ts';
 import { pickRandom } from './model-log.ts';
 
 /** A kind of log bug, modelled as a change to a correct history. */
-export interface Mutation {
+export interface LogHistoryMutation {
   readonly name: string;
   /** The acceptable kinds of violation, since a mutation may show in several ways. */
   readonly kinds: readonly LogViolationKind[];
@@ -12,7 +12,7 @@ export interface Mutation {
   changed(history: LogHistory, prng: Prng): LogHistory | undefined;
 }
 
-export const mutations: readonly Mutation[] = [
+export const logHistoryMutations: readonly LogHistoryMutation[] = [
   {
     name: 'a number given twice',
     kinds: ['doubled'],

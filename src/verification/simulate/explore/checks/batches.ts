@@ -1,34 +1,40 @@
-import { type Call, isSuccess } from '../../calls/call.ts';
-import { isApplicationCommit, isHandoff } from '../../points.ts';
+import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
 import {
-  type Candidate,
+  type CandidateCall,
   interleavingPointsOf,
   movesClock,
-  tablesAt,
+  tablesAtFaultPoints,
   writtenTablesOf,
 } from '../candidate.ts';
 import { limits } from '../limits.ts';
-import type { Observation, PassedPoint } from '../observation.ts';
-import { passesDeadline, scheduleApproach, scheduleRun } from '../timers.ts';
-import { type Allowed, type Check, differingTables, nameOf, placeOf } from './check.ts';
+import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
+import { approachScheduleCall, passesDeadline, runScheduleCall } from '../timers.ts';
+import {
+  type AllowedResults,
+  callDisplayName,
+  describeFaultLocation,
+  differingTables,
+  type ExplorationCheck,
+} from './check.ts';
 
 /**
  * A race between a call and a batch: a schedule or an export that processes the rows that such calls write.
  */
 interface BatchRace {
-  readonly held: Call;
-  readonly point: PassedPoint;
+  readonly held: SimulatedCall;
+  readonly point: VisitedFaultPoint;
   /** The index of the schedule, if the batch is one. */
   readonly schedule: number | undefined;
   /** A later run of the batch, which should process the rows that the first run missed. */
-  readonly nextBatch: Call;
+  readonly nextBatch: SimulatedCall;
 }
 
 export interface BatchCheck {
   /** A deduplication key, equal for identical checks on calls with the same behaviour. */
   readonly key: string;
-  readonly point: PassedPoint;
-  readonly check: Check;
+  readonly point: VisitedFaultPoint;
+  readonly check: ExplorationCheck;
 }
 
 const lowerBound = /\s>=?\s|\sbetween\s/i;
@@ -37,18 +43,22 @@ const lowerBound = /\s>=?\s|\sbetween\s/i;
  * Whether a call may be an export with a stored cursor: it reads and writes a table that the writer does not
  * write.
  */
-function mayExport({ call, alone }: Candidate, writer: Candidate): boolean {
-  const read = tablesAt(alone.points.filter(({ kind }) => kind === 'read'));
+function mayExport({ call, alone }: CandidateCall, writer: CandidateCall): boolean {
+  const read = tablesAtFaultPoints(alone.points.filter(({ kind }) => kind === 'read'));
   const sources = writtenTablesOf(writer.alone);
   const hasCursor = [...writtenTablesOf(alone)].some((table) => read.has(table) && !sources.has(table));
-  return !call.operation.isTimer && hasCursor && !writer.alone.points.some(isHandoff);
+  return !call.operation.isTimer && hasCursor && !writer.alone.points.some(isBackgroundWorkCommit);
 }
 
 /**
  * Returns the checks that race the writer with the other call, if that call is a batch that processes the
  * writer's rows.
  */
-export function overlapsBatch(writer: Candidate, other: Candidate, scheduleCount: number): BatchCheck[] {
+export function batchOverlapChecks(
+  writer: CandidateCall,
+  other: CandidateCall,
+  scheduleCount: number,
+): BatchCheck[] {
   const { call: held, alone } = writer;
   const isSchedule = movesClock(other.call) && !passesDeadline(other.call);
   if (held.operation.isTimer || !(isSchedule || mayExport(other, writer))) return [];
@@ -80,12 +90,12 @@ export function overlapsBatch(writer: Candidate, other: Candidate, scheduleCount
  * batch's cursor past the first call's row.
  */
 const catchesUp =
-  (race: BatchRace): Check =>
+  (race: BatchRace): ExplorationCheck =>
   async (state) => {
     const { held, point, schedule, nextBatch } = race;
-    const batch = schedule === undefined ? nextBatch : scheduleRun(schedule);
-    const approach = (leadMs: number): Call[] =>
-      schedule === undefined ? [] : [scheduleApproach(schedule, leadMs)];
+    const batch = schedule === undefined ? nextBatch : runScheduleCall(schedule);
+    const approach = (leadMs: number): SimulatedCall[] =>
+      schedule === undefined ? [] : [approachScheduleCall(schedule, leadMs)];
     const overtaking = point.phase === 'before' ? [held] : [];
     const calls = [held, ...overtaking];
 
@@ -106,11 +116,11 @@ const catchesUp =
     });
     if (found.struck === undefined || !isUneventful(found)) return undefined;
 
-    const allowed: Allowed[number][] = [];
+    const allowed: AllowedResults[number][] = [];
     for (let count = 0; count <= calls.length; count++) {
       const actions = [...approach(limits.serialLeadMs), ...calls.toSpliced(count, 0, batch), nextBatch];
       const order = await state.serial(...actions);
-      allowed.push([`${count} of the calls before ${nameOf(batch)}`, order]);
+      allowed.push([`${count} of the calls before ${callDisplayName(batch)}`, order]);
       const differing = differingTables(
         state.comparison,
         found,
@@ -121,8 +131,11 @@ const catchesUp =
       if (differing.length === 0 || !isUneventful(order)) return undefined;
     }
 
-    const others = overtaking.length > 0 ? `A second ${nameOf(held)} and ${nameOf(batch)}` : 'A schedule';
-    const cause = `${others} ran while ${nameOf(held)} was held ${placeOf(found)}`;
+    const others =
+      overtaking.length > 0
+        ? `A second ${callDisplayName(held)} and ${callDisplayName(batch)}`
+        : 'A schedule';
+    const cause = `${others} ran while ${callDisplayName(held)} was held ${describeFaultLocation(found)}`;
     return {
       check: 'batch',
       subject: held.operation.name,
@@ -133,5 +146,5 @@ const catchesUp =
     };
   };
 
-const isUneventful = ({ replies, unfinished }: Observation): boolean =>
-  replies.every(isSuccess) && unfinished.length === 0;
+const isUneventful = ({ replies, unfinished }: TrialObservation): boolean =>
+  replies.every(isSuccessReply) && unfinished.length === 0;

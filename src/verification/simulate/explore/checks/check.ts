@@ -1,33 +1,33 @@
-import type { Call } from '../../calls/call.ts';
+import type { SimulatedCall } from '../../calls/call.ts';
 import type { CheckName } from '../../report/finding.ts';
-import { type Comparison, differenceOf, type Leniency } from '../comparison.ts';
-import type { Observation } from '../observation.ts';
+import { type ComparisonLeniency, symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
+import type { TrialObservation } from '../observation.ts';
 import type { State } from '../state.ts';
 
 /** The acceptable results: those of runs without faults, each with a label for the report. */
-export type Allowed = readonly (readonly [label: string, observation: Observation])[];
+export type AllowedResults = readonly (readonly [label: string, observation: TrialObservation])[];
 
-export interface Violation {
+export interface CheckViolation {
   readonly check: CheckName;
   /** Distinguishes the findings of one check. It names an operation, and sometimes tables. */
   readonly subject: string;
   readonly title: string;
-  readonly calls: readonly Call[];
-  readonly found: Observation;
-  readonly allowed: Allowed;
+  readonly calls: readonly SimulatedCall[];
+  readonly found: TrialObservation;
+  readonly allowed: AllowedResults;
 }
 
 /**
  * A check runs trials from a state. It is run again from other states, to confirm a finding and to shrink its
  * history.
  */
-export type Check = (state: State) => Promise<Violation | undefined>;
+export type ExplorationCheck = (state: State) => Promise<CheckViolation | undefined>;
 
-export const nameOf = ({ operation }: Call): string =>
+export const callDisplayName = ({ operation }: SimulatedCall): string =>
   operation.isTimer ? operation.name : `\`${operation.name}\``;
 
 /** Describes where the fault was injected, such as "after reading `vouchers` (store.ts:38)". */
-export function placeOf({ struck }: Observation): string {
+export function describeFaultLocation({ struck }: TrialObservation): string {
   if (struck === undefined) return '';
   const tables = struck.tables.join(', ');
   const label = `${struck.label.slice(0, -tables.length)}\`${tables}\``;
@@ -36,14 +36,16 @@ export function placeOf({ struck }: Observation): string {
 
 /** The tables in which a result differs from the nearest allowed one; none if it is allowed. */
 export function differingTables(
-  comparison: Comparison,
-  found: Observation,
-  allowed: Allowed,
-  leniency?: Leniency,
+  comparison: TrialComparator,
+  found: TrialObservation,
+  allowed: AllowedResults,
+  leniency?: ComparisonLeniency,
   part: 'rows' | 'changes' = 'changes',
 ): string[] {
   const own = comparison[part](found, leniency);
-  const differences = allowed.map(([, other]) => differenceOf(own, comparison[part](other, leniency)));
+  const differences = allowed.map(([, other]) =>
+    symmetricDifferenceOf(own, comparison[part](other, leniency)),
+  );
   const [nearest = []] = differences.sort((a, b) => a.length - b.length);
   return [...new Set(nearest.map(({ table }) => table))].sort();
 }
@@ -53,11 +55,11 @@ export const unfinishedWorkName = (sentence: string): string =>
   sentence.replace(/^(The|A) | (keeps|is still|has not) .*|\.$/gs, '');
 
 /** Reports background work that a trial has left failing or stuck. */
-export function unfinishedWork(
-  found: Observation,
-  calls: readonly Call[],
+export function unfinishedWorkViolation(
+  found: TrialObservation,
+  calls: readonly SimulatedCall[],
   cause: string,
-): Violation | undefined {
+): CheckViolation | undefined {
   const [sentence] = found.unfinished;
   if (sentence === undefined) return undefined;
   const title = `${sentence.slice(0, -1)} after ${cause}`;

@@ -1,20 +1,31 @@
-import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
-import { jsonOf, leavesOf } from '../../calls/values.ts';
-import { describePoint, isApplicationCommit, isHandoff } from '../../points.ts';
-import { clockTimer } from '../../tables/platform-work.ts';
-import { anyValue, type Change, type Comparison, differenceOf, lineOf } from '../comparison.ts';
-import { limits } from '../limits.ts';
-import { type Observation, type OutsideEffect, type PassedPoint, subtract } from '../observation.ts';
-import type { State } from '../state.ts';
-import type { Disturbance, Trial } from '../trial.ts';
+import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
+import { describeFaultPoint, isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
+import { clockTimerName } from '../../tables/platform-work.ts';
 import {
-  type Allowed,
-  type Check,
+  formatChangeLine,
+  type ObservedChange,
+  symmetricDifferenceOf,
+  type TrialComparator,
+  wildcardValue,
+} from '../comparison.ts';
+import { limits } from '../limits.ts';
+import {
+  type ExternalApiEffect,
+  multisetDifference,
+  type TrialObservation,
+  type VisitedFaultPoint,
+} from '../observation.ts';
+import type { State } from '../state.ts';
+import type { ExplorationTrial, FaultInjector } from '../trial.ts';
+import {
+  type AllowedResults,
+  type CheckViolation,
+  callDisplayName,
+  describeFaultLocation,
   differingTables,
-  nameOf,
-  placeOf,
-  unfinishedWork,
-  type Violation,
+  type ExplorationCheck,
+  unfinishedWorkViolation,
 } from './check.ts';
 
 const lenient = { ignoresCounters: true };
@@ -25,8 +36,8 @@ const sendsMessage = /mail|sms|message|notif|push|slack|send/i;
 const tracks = /analytic|track|metric|\blogs?\b|event|hook/i;
 
 /** Checks that a briefly stalled call has its usual effect, unless it reports a failure to its caller. */
-export const survivesStall =
-  (call: Call, point: PassedPoint): Check =>
+export const stallCheck =
+  (call: SimulatedCall, point: VisitedFaultPoint): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
     const alone = await state.serial(call);
@@ -37,10 +48,10 @@ export const survivesStall =
       });
       return trial.call(call);
     });
-    if (found.struck === undefined || !found.replies.every(isSuccess)) return undefined;
+    if (found.struck === undefined || !found.replies.every(isSuccessReply)) return undefined;
 
-    const title = `${nameOf(call)} stalled ${placeOf(found)}`;
-    if (found.unfinished.length > 0) return unfinishedWork(found, [call], title);
+    const title = `${callDisplayName(call)} stalled ${describeFaultLocation(found)}`;
+    if (found.unfinished.length > 0) return unfinishedWorkViolation(found, [call], title);
     if (comparison.isSame(found, alone, lenient)) return undefined;
     return {
       check: 'stall',
@@ -54,8 +65,8 @@ export const survivesStall =
 
 /** A fault that interrupts a call. The caller retries the call if it cannot tell the outcome. */
 export interface Interruption {
-  readonly call: Call;
-  readonly point: PassedPoint;
+  readonly call: SimulatedCall;
+  readonly point: VisitedFaultPoint;
   /**
    * The kind of fault. `caller` crashes the instance that received the call while it is waiting for another
    * service.
@@ -75,12 +86,12 @@ const faultTexts = {
  * Checks that after a fault, recovery and a retry, the tables match those from running the call once or
  * twice.
  */
-export const recovers =
-  (interruption: Interruption): Check =>
+export const faultRecoveryCheck =
+  (interruption: Interruption): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
-    let first: Violation | undefined;
-    let last: Violation | undefined;
+    let first: CheckViolation | undefined;
+    let last: CheckViolation | undefined;
 
     for (const waitMs of state.mode.isHasty ? [0] : limits.patienceMs) {
       last = await interrupt(state, interruption, waitMs);
@@ -97,23 +108,26 @@ export const recovers =
  * Whether a cleanup job has dealt with the leftover rows and no row is missing. The application then handles
  * this failure on purpose.
  */
-function wasSwept(comparison: Comparison, early: Violation, late: Violation): boolean {
+function wasSwept(comparison: TrialComparator, early: CheckViolation, late: CheckViolation): boolean {
   const earlyRows = comparison.rows(early.found, lenient);
   const lateRows = comparison.rows(late.found, lenient);
   const once = late.allowed[0]?.[1];
-  const missing = once ? subtract(comparison.rows(once, lenient), lateRows, lineOf) : [];
+  const missing = once
+    ? multisetDifference(comparison.rows(once, lenient), lateRows, formatChangeLine)
+    : [];
 
   const hasWrittenMore = writeCountOf(late) > writeCountOf(early);
-  return missing.length === 0 && hasWrittenMore && differenceOf(earlyRows, lateRows).length > 0;
+  return missing.length === 0 && hasWrittenMore && symmetricDifferenceOf(earlyRows, lateRows).length > 0;
 }
 
-const writesOf = (points: readonly PassedPoint[]): PassedPoint[] => points.filter(isApplicationCommit);
+const writesOf = (points: readonly VisitedFaultPoint[]): VisitedFaultPoint[] =>
+  points.filter(isApplicationCommit);
 
 /** How many more writes the disturbed trial had than running the call once. */
-const writeCountOf = ({ found, allowed }: Violation): number =>
+const writeCountOf = ({ found, allowed }: CheckViolation): number =>
   writesOf(found.points).length - writesOf(allowed[0]?.[1].points ?? []).length;
 
-function disturbanceOf(trial: Trial, { call, fault }: Interruption): Disturbance {
+function disturbanceOf(trial: ExplorationTrial, { call, fault }: Interruption): FaultInjector {
   return (process, { label }) => {
     if (fault !== 'crash' && fault !== 'caller') {
       trial.tell(process, `${faultTexts[fault]} ${label}`);
@@ -133,26 +147,29 @@ async function interrupt(
   state: State,
   interruption: Interruption,
   waitMs: number,
-): Promise<Violation | undefined> {
+): Promise<CheckViolation | undefined> {
   const { comparison } = state;
   const { call, point, fault } = interruption;
   const found = await state.observe(async (trial) => {
     trial.plan(point, disturbanceOf(trial, interruption));
     const reply = await trial.call(call);
     await trial.wait(waitMs);
-    if (isUnknown(reply)) await trial.call(call, 1);
+    if (isReplyOutcomeUnknown(reply)) await trial.call(call, 1);
   });
   if (found.struck === undefined) return undefined;
 
   const isRetried = found.replies.length > 1;
   const isOutside = fault === 'lost' || fault === '500';
-  const place = isOutside ? placeOf(found).replace(/^\w+/, 'in') : placeOf(found);
-  const title = `${nameOf(call)} ${faultTexts[fault]} ${place}${isRetried ? ', and was sent again' : ''}`;
+  const place = isOutside
+    ? describeFaultLocation(found).replace(/^\w+/, 'in')
+    : describeFaultLocation(found);
+  const retry = isRetried ? ', and was sent again' : '';
+  const title = `${callDisplayName(call)} ${faultTexts[fault]} ${place}${retry}`;
   const calls = isRetried ? [call, call] : [call];
-  if (found.unfinished.length > 0) return unfinishedWork(found, calls, title);
+  if (found.unfinished.length > 0) return unfinishedWorkViolation(found, calls, title);
 
   const once = await state.serial(call, waitMs);
-  const allowed: Allowed[number][] = [['running it once', once]];
+  const allowed: AllowedResults[number][] = [['running it once', once]];
   if (isRetried) allowed.push(['running it twice', await state.serial(call, waitMs, [call, 1])]);
   if (isRetried && waitMs > 0) allowed.push(['running it later', await state.serial(waitMs, call)]);
   const violation = { subject: call.operation.name, title, calls, found, allowed };
@@ -189,9 +206,9 @@ async function interrupt(
  * Whether an outside request is sent by background work: it follows one commit that enqueues work and one
  * that claims it.
  */
-function sendsInBackground({ points }: Observation): boolean {
+function sendsInBackground({ points }: TrialObservation): boolean {
   const earlier = points.slice(0, points.findLastIndex(({ kind }) => kind === 'request') + 1);
-  return earlier.filter((point) => point.phase === 'after' && isHandoff(point)).length > 1;
+  return earlier.filter((point) => point.phase === 'after' && isBackgroundWorkCommit(point)).length > 1;
 }
 
 /**
@@ -200,34 +217,36 @@ function sendsInBackground({ points }: Observation): boolean {
  * to no new row.
  */
 function isComplete(
-  comparison: Comparison,
-  found: Observation,
-  other: Observation,
-  once: Observation,
+  comparison: TrialComparator,
+  found: TrialObservation,
+  other: TrialObservation,
+  once: TrialObservation,
 ): boolean {
   const requests = comparison.requests(found);
-  const lines = new Set(requests.map(lineOf));
-  const isExcused = (request: Change): boolean => {
+  const lines = new Set(requests.map(formatChangeLine));
+  const isExcused = (request: ObservedChange): boolean => {
     const target = `${request.table} ${request.cells[0]}`;
     const isBestEffort = sendsMessage.test(target) || tracks.test(target);
-    const namesNewRow = request.cells.some((cell) => cell.endsWith(`=${anyValue}`));
-    return lines.has(lineOf(request)) && !sendsInBackground(once) && (isBestEffort || !namesNewRow);
+    const namesNewRow = request.cells.some((cell) => cell.endsWith(`=${wildcardValue}`));
+    return (
+      lines.has(formatChangeLine(request)) && !sendsInBackground(once) && (isBestEffort || !namesNewRow)
+    );
   };
 
   return (
-    subtract(comparison.requests(other), requests, lineOf).every(isExcused) &&
-    subtract(other.timers, found.timers).every((timer) => timer === clockTimer)
+    multisetDifference(comparison.requests(other), requests, formatChangeLine).every(isExcused) &&
+    multisetDifference(other.timers, found.timers).every((timer) => timer === clockTimerName)
   );
 }
 
 /** Whether a payment has failed, but the application behaves exactly as if it had succeeded. */
 function isTakenForSuccess(
-  comparison: Comparison,
-  call: Call,
-  found: Observation,
-  once: Observation,
+  comparison: TrialComparator,
+  call: SimulatedCall,
+  found: TrialObservation,
+  once: TrialObservation,
 ): boolean {
-  const pays = ({ outside }: Observation): boolean =>
+  const pays = ({ outside }: TrialObservation): boolean =>
     outside.some(({ request }) => movesMoney.test(request));
   const rows = comparison.rows(once);
   // Report this only if the rows claim success. An application may leave both outcomes pending, for a webhook
@@ -235,7 +254,7 @@ function isTakenForSuccess(
   const saysDone = /"(paid|sent|succe|complete|done|refunded|captured|confirmed|settled)/i.test(
     rows
       .filter(({ sign }) => sign === '+')
-      .map(lineOf)
+      .map(formatChangeLine)
       .join(),
   );
 
@@ -245,7 +264,7 @@ function isTakenForSuccess(
     saysDone &&
     found.timers.length <= once.timers.length &&
     comparison.response(call, found) === comparison.response(call, once) &&
-    differenceOf(comparison.rows(found), rows).length === 0
+    symmetricDifferenceOf(comparison.rows(found), rows).length === 0
   );
 }
 
@@ -254,19 +273,19 @@ async function isTakenForRefusal(
   state: State,
   { call, point }: Interruption,
   waitMs: number,
-  found: Observation,
-  once: Observation,
+  found: TrialObservation,
+  once: TrialObservation,
 ): Promise<boolean> {
   const { comparison } = state;
-  const looksLike = (other: Observation): boolean =>
+  const looksLike = (other: TrialObservation): boolean =>
     comparison.response(call, found) === comparison.response(call, other) &&
-    differenceOf(comparison.rows(found, lenient), comparison.rows(other, lenient)).length === 0;
+    symmetricDifferenceOf(comparison.rows(found, lenient), comparison.rows(other, lenient)).length === 0;
   const payments = found.outside.filter(({ request }) => movesMoney.test(request));
   const isLastWord = payments.length === 1 && payments[0] === found.outside.at(-1);
   if (!isLastWord || found.replies.length > 1 || looksLike(once)) return false;
 
   const declined = await state.observe(async (trial) => {
-    trial.plan({ ...point, label: describePoint({ ...point, phase: 'before' }) }, () => {
+    trial.plan({ ...point, label: describeFaultPoint({ ...point, phase: 'before' }) }, () => {
       trial.run.world.forcedFailure = '400';
       return undefined;
     });
@@ -276,7 +295,7 @@ async function isTakenForRefusal(
   // Report this only if the application claims a failure. It may treat both outcomes as pending, for a person
   // or a webhook to resolve.
   const saysFailed = /fail|declin|reject|refus|cancel/i.test(
-    leavesOf([found.replies, found.added])
+    jsonLeavesOf([found.replies, found.added])
       .map(({ value }) => value)
       .join(),
   );
@@ -284,10 +303,10 @@ async function isTakenForRefusal(
 }
 
 /** Whether a call failed permanently, and the rows that it had already written were never cleaned up. */
-function isAbandoned(comparison: Comparison, found: Observation): boolean {
+function isAbandoned(comparison: TrialComparator, found: TrialObservation): boolean {
   const { points, struck, replies } = found;
-  const isRefused = replies.length === 1 && !replies.some(isSuccess);
-  const laterWrites = writesOf(points.slice(points.indexOf(struck as PassedPoint)));
+  const isRefused = replies.length === 1 && !replies.some(isSuccessReply);
+  const laterWrites = writesOf(points.slice(points.indexOf(struck as VisitedFaultPoint)));
   return isRefused && laterWrites.length === 0 && comparison.rows(found, lenient).length > 0;
 }
 
@@ -296,26 +315,26 @@ function isAbandoned(comparison: Comparison, found: Observation): boolean {
  * idempotency key does not prevent the duplicate, or if it sends a message from within a transaction.
  */
 function repeatedRequest(
-  comparison: Comparison,
-  violation: Omit<Violation, 'check'>,
-  matches: Allowed,
+  comparison: TrialComparator,
+  violation: Omit<CheckViolation, 'check'>,
+  matches: AllowedResults,
   isInTransaction: boolean,
-): Violation | undefined {
+): CheckViolation | undefined {
   const { found, allowed } = violation;
   const count = comparison.requests(found).length;
   if (matches.some(([, other]) => comparison.requests(other).length >= count)) return undefined;
 
   const groups = [...Map.groupBy(found.outside, ({ request }) => request).values()];
-  const exceeds = (group: Observation['outside'], others: Allowed): boolean =>
+  const exceeds = (group: TrialObservation['outside'], others: AllowedResults): boolean =>
     others.every(
       ([, { outside }]) =>
         outside.filter(({ request }) => request === group[0]?.request).length < group.length,
     );
   const repeated = groups.filter((group) => group.length > 1 && exceeds(group, matches));
-  const doesHarm = (group: readonly OutsideEffect[]): boolean => {
+  const doesHarm = (group: readonly ExternalApiEffect[]): boolean => {
     // Identical responses mean that the provider deduplicated the order by its content. Different ones mean
     // that it created two.
-    const hasCreatedTwo = new Set(group.map(({ response }) => jsonOf(response))).size > 1;
+    const hasCreatedTwo = new Set(group.map(({ response }) => stringifyLeniently(response))).size > 1;
     return group.every(
       ({ host, request, key }) =>
         key !== undefined ||

@@ -1,15 +1,20 @@
-import { type Call, isSuccess } from '../../calls/call.ts';
+import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { limits } from '../limits.ts';
-import type { Observation, PassedPoint } from '../observation.ts';
+import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { SerialAction } from '../state.ts';
-import { type Check, nameOf, placeOf, type Violation } from './check.ts';
+import {
+  type CheckViolation,
+  callDisplayName,
+  describeFaultLocation,
+  type ExplorationCheck,
+} from './check.ts';
 
 const tooManyRequests = 429;
 
 /** Whether a value looks like a random id, which may legitimately differ between instances. */
 const looksGenerated = (value: string): boolean => /^"(?=.*\d)[\w:.-]{12,}"$/.test(value);
 
-const isThrottled = ({ replies }: Observation): boolean =>
+const isThrottled = ({ replies }: TrialObservation): boolean =>
   replies.some(({ status }) => status === tooManyRequests);
 
 /** A cache that expires within this time is taken to be deliberate. */
@@ -22,12 +27,12 @@ const cachePatienceMs = [0, limits.carefulQuietMs, limits.sessionMsMax];
 const expiryWaitsMs = [limits.sessionMsMax, 2 * 3_600_000];
 
 /** Checks that a call has the same result on both instances, even after `change` has run on the first. */
-export const instancesAgree =
-  (call: Call, change?: Call): Check =>
+export const instanceAgreementCheck =
+  (call: SimulatedCall, change?: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
     const calls = change ? [call, change, call] : [call];
-    let violation: Violation | undefined;
+    let violation: CheckViolation | undefined;
 
     for (const waitMs of state.mode.isHasty ? [0] : cachePatienceMs) {
       const on = (instance: number): SerialAction[] =>
@@ -39,11 +44,11 @@ export const instancesAgree =
       const respondAlike = comparison.response(call, found, -1) === comparison.response(call, same, -1);
       const agree = respondAlike && comparison.isSame(found, same);
       if (agree || [found, same].some(isThrottled)) return undefined;
-      const after = change ? ` after ${nameOf(change)} ran on the first` : '';
+      const after = change ? ` after ${callDisplayName(change)} ran on the first` : '';
       violation ??= {
         check: 'instances',
         subject: call.operation.name,
-        title: `${nameOf(call)} has another result on a second instance${after}`,
+        title: `${callDisplayName(call)} has another result on a second instance${after}`,
         calls,
         found,
         allowed: [['all calls on one instance', same]],
@@ -53,17 +58,17 @@ export const instancesAgree =
   };
 
 /** Checks that a cache does not serve a read with the result for another user or input. */
-export const cacheSeparates =
-  (earlier: Call, read: Call): Check =>
+export const cacheIsolationCheck =
+  (earlier: SimulatedCall, read: SimulatedCall): ExplorationCheck =>
   async (state) => {
     // Each read is sent twice and the second response is compared, because a response may say whether it came
     // from the cache.
-    const lastResponseOf = (observation: Observation): string =>
+    const lastResponseOf = (observation: TrialObservation): string =>
       state.comparison.response(read, observation, -1);
     const own = await state.serial(read, read);
     const foreign = await state.serial(earlier, earlier);
     const canBeToldApart = lastResponseOf(own) !== lastResponseOf(foreign);
-    if (!canBeToldApart || !foreign.replies.every(isSuccess)) return undefined;
+    if (!canBeToldApart || !foreign.replies.every(isSuccessReply)) return undefined;
 
     const found = await state.serial(earlier, read);
     if (lastResponseOf(found) !== lastResponseOf(foreign)) return undefined;
@@ -72,7 +77,7 @@ export const cacheSeparates =
     return {
       check: 'cache-key',
       subject: read.operation.name,
-      title: `${nameOf(read)} responded with the cached result of another ${difference}`,
+      title: `${callDisplayName(read)} responded with the cached result of another ${difference}`,
       calls: [earlier, read],
       found,
       allowed: [['the second call, made twice', own]],
@@ -83,11 +88,11 @@ export const cacheSeparates =
  * Checks that a cached read reflects a later change, at the latest when the cache entry expires. If no change
  * ever invalidates the cache, the staleness may be intended, so that is only a warning.
  */
-export const cacheIsInvalidated =
-  (read: Call, change: Call, followsOthers: boolean): Check =>
+export const cacheInvalidationCheck =
+  (read: SimulatedCall, change: SimulatedCall, followsOthers: boolean): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
-    let violation: Violation | undefined;
+    let violation: CheckViolation | undefined;
 
     for (const waitsMs of state.mode.isHasty ? [[]] : [[], expiryWaitsMs]) {
       const uncached = await state.serial(change, ...waitsMs, read, read);
@@ -99,7 +104,9 @@ export const cacheIsInvalidated =
       violation ??= {
         check: followsOthers ? 'stale' : 'lagging',
         subject: read.operation.name,
-        title: `${nameOf(read)} responds from its cache long after ${nameOf(change)} has changed the result`,
+        title:
+          `${callDisplayName(read)} responds from its cache long after ` +
+          `${callDisplayName(change)} has changed the result`,
         calls: [read, read, change, read],
         found,
         allowed: [['no read before the change', uncached]],
@@ -109,11 +116,11 @@ export const cacheIsInvalidated =
   };
 
 /** Checks that a read that overlaps a change does not leave its stale result in a cache. */
-export const cacheFollows =
-  (read: Call, change: Call, point: PassedPoint): Check =>
+export const cacheRaceCheck =
+  (read: SimulatedCall, change: SimulatedCall, point: VisitedFaultPoint): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
-    let violation: Violation | undefined;
+    let violation: CheckViolation | undefined;
 
     for (const waitMs of state.mode.isHasty ? [0] : cachePatienceMs) {
       const serial = await state.serial(read, change, waitMs, read);
@@ -132,7 +139,9 @@ export const cacheFollows =
       violation ??= {
         check: 'stale',
         subject: read.operation.name,
-        title: `${nameOf(read)} stays outdated: ${nameOf(change)} ran while it was held ${placeOf(found)}`,
+        title:
+          `${callDisplayName(read)} stays outdated: ${callDisplayName(change)} ran while it was held ` +
+          `${describeFaultLocation(found)}`,
         calls: [read, change, read],
         found,
         allowed: [['one at a time', serial]],

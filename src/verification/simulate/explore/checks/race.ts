@@ -1,24 +1,39 @@
-import { type Call, isSuccess, isUnknown, type Reply } from '../../calls/call.ts';
-import { fieldsOf, leavesOf } from '../../calls/values.ts';
-import { isApplicationCommit, isBookkeeping, isHandoff, isPlatformTable } from '../../points.ts';
-import type { Change, Comparison } from '../comparison.ts';
+import {
+  type CallReply,
+  isReplyOutcomeUnknown,
+  isSuccessReply,
+  type SimulatedCall,
+} from '../../calls/call.ts';
+import { fieldNamesInPath, jsonLeavesOf } from '../../calls/values.ts';
+import {
+  isApplicationCommit,
+  isBackgroundWorkCommit,
+  isPlatformTable,
+  touchesOnlyPlatformTables,
+} from '../../points.ts';
+import type { ObservedChange, TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
-import { type Observation, type PassedPoint, rowsOnlyIn, subtract } from '../observation.ts';
+import {
+  multisetDifference,
+  rowsOnlyIn,
+  type TrialObservation,
+  type VisitedFaultPoint,
+} from '../observation.ts';
 import type { State } from '../state.ts';
 import {
-  type Allowed,
-  type Check,
+  type AllowedResults,
+  type CheckViolation,
+  callDisplayName,
+  describeFaultLocation,
   differingTables,
-  nameOf,
-  placeOf,
-  unfinishedWork,
-  type Violation,
+  type ExplorationCheck,
+  unfinishedWorkViolation,
 } from './check.ts';
 
-export interface Race {
-  readonly held: Call;
-  readonly other: Call;
-  readonly point: PassedPoint;
+export interface CallRace {
+  readonly held: SimulatedCall;
+  readonly other: SimulatedCall;
+  readonly point: VisitedFaultPoint;
   /** The instance that gets the concurrent call. The paused call runs on instance 0. */
   readonly instance: number;
   /** Whether a call that blocks the concurrent one is also paused for longer than a lease lasts. */
@@ -28,10 +43,10 @@ export interface Race {
 }
 
 interface SerialResults {
-  readonly heldAlone: Observation;
-  readonly otherAlone: Observation;
-  readonly heldFirst: Observation;
-  readonly otherFirst: Observation;
+  readonly heldAlone: TrialObservation;
+  readonly otherAlone: TrialObservation;
+  readonly heldFirst: TrialObservation;
+  readonly otherFirst: TrialObservation;
 }
 
 const signsOut = /(sign|log).?(out|off)/i;
@@ -41,21 +56,21 @@ const secretField = /token|secret|password|ciphertext|jwt/i;
 /** A stall that outlasts typical Redis locks, which commonly expire within 30 s. */
 const redisLockStallMs = 31_000;
 
-const redisPoints = ({ points }: Observation): number =>
+const redisPoints = ({ points }: TrialObservation): number =>
   points.filter(({ tables }) => tables.some((table) => table.startsWith('redis.'))).length;
 
 /** Some programs respond with 500 when they refuse a call, such as one for a name that is taken. */
-export const refusesSecondWith500 = ({ replies: [first, second] }: Observation): boolean =>
-  first !== undefined && isSuccess(first) && second?.status === 500;
+export const refusesSecondWith500 = ({ replies: [first, second] }: TrialObservation): boolean =>
+  first !== undefined && isSuccessReply(first) && second?.status === 500;
 
-function isBroken(order: Observation): boolean {
-  const hasFailed = order.replies.some(isUnknown) && !refusesSecondWith500(order);
+function isBroken(order: TrialObservation): boolean {
+  const hasFailed = order.replies.some(isReplyOutcomeUnknown) && !refusesSecondWith500(order);
   return hasFailed || order.unfinished.length > 0;
 }
 
 /** Checks that two overlapping calls leave the tables as some serial order would, or that one is refused. */
-export const isSerializable =
-  (race: Race): Check =>
+export const serializabilityCheck =
+  (race: CallRace): ExplorationCheck =>
   async (state) => {
     const { held, other } = race;
     const serial = {
@@ -71,7 +86,8 @@ export const isSerializable =
     for (let attempt = 1; attempt < race.attempts && violation === undefined; attempt++)
       violation = await judge(state, race, serial, await overlap(state, race, serial, 0), 0);
 
-    const wasLockedOut = !found.replies.every(isSuccess) && serial.heldFirst.replies.every(isSuccess);
+    const wasLockedOut =
+      !found.replies.every(isSuccessReply) && serial.heldFirst.replies.every(isSuccessReply);
     const hasPolledLock = redisPoints(found) > redisPoints(serial.heldFirst);
     if (violation !== undefined || !(wasLockedOut || hasPolledLock) || !race.mayStall) return violation;
 
@@ -81,12 +97,12 @@ export const isSerializable =
 
 function overlap(
   state: State,
-  race: Race,
+  race: CallRace,
   { otherAlone }: SerialResults,
   stallMs: number,
-): Promise<Observation> {
+): Promise<TrialObservation> {
   const { held, other, point, instance } = race;
-  const hasBackground = other.operation.isTimer || otherAlone.points.some(isHandoff);
+  const hasBackground = other.operation.isTimer || otherAlone.points.some(isBackgroundWorkCommit);
 
   return state.observe((trial) => {
     trial.plan(point, async (process, { label }) => {
@@ -106,18 +122,20 @@ function overlap(
 
 async function judge(
   state: State,
-  race: Race,
+  race: CallRace,
   serial: SerialResults,
-  found: Observation,
+  found: TrialObservation,
   stallMs: number,
-): Promise<Violation | undefined> {
+): Promise<CheckViolation | undefined> {
   if (found.struck === undefined) return undefined;
   const { comparison } = state;
   const { held, other } = race;
   const calls = [held, other];
   const duration = stallMs > 0 ? `for ${stallMs / 1_000} s ` : '';
-  const title = `${nameOf(other)} ran while ${nameOf(held)} was held ${duration}${placeOf(found)}`;
-  const orders: Allowed = [
+  const title =
+    `${callDisplayName(other)} ran while ${callDisplayName(held)} was held ` +
+    `${duration}${describeFaultLocation(found)}`;
+  const orders: AllowedResults = [
     ['the held call, then the other', serial.heldFirst],
     ['the other call, then the held one', serial.otherFirst],
   ];
@@ -126,8 +144,9 @@ async function judge(
   // A timeout may have been caused by pausing the call, and not by a bug.
   const failed = calls.find((_, index) => found.replies[index]?.status === 500);
   const mayHaveTimedOut = stallMs > 0 || race.point.kind === 'request';
-  if (found.replies.some(isUnknown) && (failed === undefined || mayHaveTimedOut)) return undefined;
-  if (found.unfinished.length > 0) return unfinishedWork(found, calls, title);
+  if (found.replies.some(isReplyOutcomeUnknown) && (failed === undefined || mayHaveTimedOut))
+    return undefined;
+  if (found.unfinished.length > 0) return unfinishedWorkViolation(found, calls, title);
 
   const heldGaveWay = gaveWay(comparison, held, found, 0, serial.heldAlone, serial.otherFirst);
   const otherGaveWay = gaveWay(comparison, other, found, 1, serial.otherAlone, serial.heldFirst);
@@ -155,7 +174,7 @@ async function judge(
 
   const isUsualRefusal = [serial.heldFirst, serial.otherFirst].some(refusesSecondWith500);
   if (failed !== undefined && !isUsualRefusal) {
-    const text = `${nameOf(failed)} responded with 500 when ${title}`;
+    const text = `${callDisplayName(failed)} responded with 500 when ${title}`;
     return { ...violation, check: 'error', subject: failed.operation.name, title: text };
   }
   if (isExcused || respondSerially(comparison, race, serial, found)) return undefined;
@@ -166,21 +185,22 @@ async function judge(
  * Names a finding by its operation and tables. Holdfast's own tables are left out of a consumer's commit,
  * because they differ between SQLite and PostgreSQL.
  */
-function subjectOf({ held, point }: Race): string {
+function subjectOf({ held, point }: CallRace): string {
   const isInConsumer = point.phase === 'before';
   const tables = point.tables.filter((table) => !(isInConsumer && isPlatformTable(table)));
   return `${held.operation.name} ${tables.join()}`;
 }
 
 function respondSerially(
-  comparison: Comparison,
-  { held, other }: Race,
+  comparison: TrialComparator,
+  { held, other }: CallRace,
   serial: SerialResults,
-  found: Observation,
+  found: TrialObservation,
 ): boolean {
-  if (!found.replies.every(isSuccess) || serial.heldAlone.points.some(isHandoff)) return true;
+  if (!found.replies.every(isSuccessReply) || serial.heldAlone.points.some(isBackgroundWorkCommit))
+    return true;
 
-  const respondsAs = (order: Observation, heldIndex: number): boolean =>
+  const respondsAs = (order: TrialObservation, heldIndex: number): boolean =>
     comparison.response(held, found, 0) === comparison.response(held, order, heldIndex) &&
     comparison.response(other, found, 1) === comparison.response(other, order, 1 - heldIndex);
   return respondsAs(serial.heldFirst, 0) || respondsAs(serial.otherFirst, 1);
@@ -191,14 +211,14 @@ function respondSerially(
  * that may be handed out only once.
  */
 function haveBothWon(
-  comparison: Comparison,
-  race: Race,
+  comparison: TrialComparator,
+  race: CallRace,
   serial: SerialResults,
-  found: Observation,
+  found: TrialObservation,
 ): boolean {
   const { heldAlone, otherAlone, heldFirst, otherFirst } = serial;
-  const allSucceed = ({ replies }: Observation): boolean => replies.every(isSuccess);
-  const commitsOf = ({ points }: Observation): number =>
+  const allSucceed = ({ replies }: TrialObservation): boolean => replies.every(isSuccessReply);
+  const commitsOf = ({ points }: TrialObservation): number =>
     points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
 
   const areExclusive =
@@ -207,45 +227,46 @@ function haveBothWon(
   if (!areExclusive || !allSucceed(found)) return false;
   if (haveBothWritten && !comparison.isSame(heldAlone, otherAlone)) return true;
 
-  const receives = (call: Call, index: number, alone: Observation): boolean =>
+  const receives = (call: SimulatedCall, index: number, alone: TrialObservation): boolean =>
     handsOut(call, found.replies[index]) &&
     comparison.response(call, found, index) === comparison.response(call, alone);
   return receives(race.held, 0, heldAlone) && receives(race.other, 1, otherAlone);
 }
 
 /** Whether a response contains a secret, or content that the operation may return only once. */
-function handsOut({ operation }: Call, reply: Reply | undefined): boolean {
-  const texts = leavesOf(reply?.body).filter(({ value }) => typeof value === 'string');
+function handsOut({ operation }: SimulatedCall, reply: CallReply | undefined): boolean {
+  const texts = jsonLeavesOf(reply?.body).filter(({ value }) => typeof value === 'string');
   const usesUp = singleUse.test(operation.name.split('.').at(-1) ?? '');
-  return texts.some((leaf) => usesUp || secretField.test(fieldsOf(leaf).at(-1) ?? ''));
+  return texts.some((leaf) => usesUp || secretField.test(fieldNamesInPath(leaf).at(-1) ?? ''));
 }
 
 /** Whether the paused call would have been refused as unauthenticated, had it come after the other. */
-const wouldBeSignedOut = ({ held }: Race, { otherFirst }: SerialResults): boolean =>
+const wouldBeSignedOut = ({ held }: CallRace, { otherFirst }: SerialResults): boolean =>
   held.caller !== undefined && otherFirst.replies[1]?.status === 401;
 
 /**
  * Credentials are checked when a request arrives, so it may finish although they are revoked meanwhile. But
  * an operation that uses up its own credentials, as a refresh does, must not succeed twice.
  */
-function mayFinishSignedOut({ held, other }: Race): boolean {
+function mayFinishSignedOut({ held, other }: CallRace): boolean {
   const { name } = held.operation;
   return name !== other.operation.name || signsOut.test(name);
 }
 
 /** Whether a call's response shows that it backed off, instead of doing its usual work. */
 function gaveWay(
-  comparison: Comparison,
-  call: Call,
-  found: Observation,
+  comparison: TrialComparator,
+  call: SimulatedCall,
+  found: TrialObservation,
   index: number,
-  alone: Observation,
-  asSecond: Observation,
+  alone: TrialObservation,
+  asSecond: TrialObservation,
 ): boolean {
   const response = comparison.response(call, found, index);
   if (response === comparison.response(call, alone)) return false;
   return (
-    !isSuccess(found.replies[index] ?? { status: 0 }) || response !== comparison.response(call, asSecond, 1)
+    !isSuccessReply(found.replies[index] ?? { status: 0 }) ||
+    response !== comparison.response(call, asSecond, 1)
   );
 }
 
@@ -255,37 +276,39 @@ function gaveWay(
  * have written without that call.
  */
 function hasAdapted(
-  comparison: Comparison,
-  race: Race,
+  comparison: TrialComparator,
+  race: CallRace,
   { heldAlone }: SerialResults,
-  found: Observation,
+  found: TrialObservation,
 ): boolean {
   const { points } = heldAlone;
   const index = points.findIndex(
     ({ label, visit }) => label === race.point.label && visit === race.point.visit,
   );
-  if (!points.slice(0, index + 1).some(isHandoff)) return false;
+  if (!points.slice(0, index + 1).some(isBackgroundWorkCommit)) return false;
 
-  const later = points.slice(index + 1).filter((point) => point.kind !== 'read' && !isBookkeeping(point));
+  const later = points
+    .slice(index + 1)
+    .filter((point) => point.kind !== 'read' && !touchesOnlyPlatformTables(point));
   const tables = new Set(
     later.flatMap(({ service, tables }) => tables.flatMap((name) => [name, `${service}.${name}`])),
   );
-  const cellsOf = (changes: readonly Change[], isRemoved: boolean): string[] =>
+  const cellsOf = (changes: readonly ObservedChange[], isRemoved: boolean): string[] =>
     changes
       .filter(({ sign, table }) => tables.has(table) && isRemoved === (sign === '-'))
       .flatMap(({ table, cells }) => cells.map((cell) => `${table} ${cell}`));
 
   const usual = comparison.changes(heldAlone);
-  const written = subtract(cellsOf(usual, false), cellsOf(usual, true));
-  return subtract(written, cellsOf(comparison.changes(found), false)).length > 0;
+  const written = multisetDifference(cellsOf(usual, false), cellsOf(usual, true));
+  return multisetDifference(written, cellsOf(comparison.changes(found), false)).length > 0;
 }
 
 /**
  * Whether the loser of a race damaged the winner's result: it had nothing to undo, and its only write changed
  * the row that the winner wrote. An example is a failed refresh that marks the renewed token as revoked.
  */
-function hasSpoiled(found: Observation, winner: Observation, tables: readonly string[]): boolean {
-  const effectCountOf = ({ points, outside }: Observation): number =>
+function hasSpoiled(found: TrialObservation, winner: TrialObservation, tables: readonly string[]): boolean {
+  const effectCountOf = ({ points, outside }: TrialObservation): number =>
     outside.length + points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
   const isWinnersRow = (table: string): boolean =>
     table in found.removed && !(table in rowsOnlyIn(found.removed, winner.removed));
@@ -297,8 +320,8 @@ function hasSpoiled(found: Observation, winner: Observation, tables: readonly st
  * Whether the trial ran a statement or request that no serial order has, such as an undo by the call that
  * lost the race.
  */
-function hasCompensated(found: Observation, allowed: Allowed): boolean {
-  const actionsOf = ({ points, outside }: Observation): string[] => [
+function hasCompensated(found: TrialObservation, allowed: AllowedResults): boolean {
+  const actionsOf = ({ points, outside }: TrialObservation): string[] => [
     ...outside.map(({ request }) => request.replace(/[^/]*\d[^/]*/g, '')),
     ...points.filter(isApplicationCommit).map(({ detail = '' }) => detail.replace(/ -- .*/g, '')),
   ];

@@ -1,18 +1,24 @@
-import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
-import { fieldsOf, leavesOf } from '../../calls/values.ts';
+import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { fieldNamesInPath, jsonLeavesOf } from '../../calls/values.ts';
 import { describeCall } from '../../report/describe.ts';
 import { limits } from '../limits.ts';
 import { hasEffect } from '../observation.ts';
-import { type Check, differingTables, nameOf, unfinishedWork } from './check.ts';
+import {
+  callDisplayName,
+  differingTables,
+  type ExplorationCheck,
+  unfinishedWorkViolation,
+} from './check.ts';
 
 /** Checks that the last call ends without a server error, and that all background work finishes. */
-export const succeeds =
-  (call: Call, ...earlier: Call[]): Check =>
+export const noServerErrorCheck =
+  (call: SimulatedCall, ...earlier: SimulatedCall[]): ExplorationCheck =>
   async (state) => {
     const calls = [...earlier, call];
     const found = await state.serial(...earlier, [call, earlier.length]);
     const reply = found.replies.at(-1);
-    if (reply === undefined || !isUnknown(reply)) return unfinishedWork(found, calls, nameOf(call));
+    if (reply === undefined || !isReplyOutcomeUnknown(reply))
+      return unfinishedWorkViolation(found, calls, callDisplayName(call));
 
     const what = reply.status === 0 ? 'got no response' : `responded with ${reply.status}`;
     const title = `${describeCall(found.aliases.actualCall(call))} ${what}`;
@@ -20,8 +26,8 @@ export const succeeds =
   };
 
 /** Checks that a call that is declared idempotent does not change the tables again on each delivery. */
-export const repeatsSafely =
-  (call: Call): Check =>
+export const idempotencyCheck =
+  (call: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const allowed = [['two deliveries', await state.serial(call, call)]] as const;
     const found = await state.serial(call, call, call);
@@ -42,8 +48,8 @@ export const repeatsSafely =
   };
 
 /** Checks that a duplicate of an idempotent POST that arrives after a later call does not undo that call. */
-export const ignoresLateDuplicate =
-  (call: Call, later: Call): Check =>
+export const lateDuplicateCheck =
+  (call: SimulatedCall, later: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const once = await state.serial(call, [later, 1]);
     const found = await state.serial(call, [later, 1], call);
@@ -52,7 +58,7 @@ export const ignoresLateDuplicate =
     return {
       check: 'late-duplicate',
       subject: call.operation.name,
-      title: `A duplicate of ${nameOf(call)} took effect again after ${nameOf(later)}`,
+      title: `A duplicate of ${callDisplayName(call)} took effect again after ${callDisplayName(later)}`,
       calls: [call, later, call],
       found,
       allowed: [['no duplicate', once]],
@@ -60,13 +66,13 @@ export const ignoresLateDuplicate =
   };
 
 /** Checks that an acknowledged write is not dropped because its instance's clock is behind. */
-export const survivesClockError =
-  (first: Call, second: Call): Check =>
+export const clockErrorCheck =
+  (first: SimulatedCall, second: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
     const alone = await state.serial(first);
     const both = await state.serial(first, [second, 1]);
-    if (comparison.isSame(alone, both) || !both.replies.every(isSuccess)) return undefined;
+    if (comparison.isSame(alone, both) || !both.replies.every(isSuccessReply)) return undefined;
 
     const found = await state.observe(async (trial) => {
       await trial.call(first);
@@ -84,7 +90,9 @@ export const survivesClockError =
     return {
       check: 'clock',
       subject: second.operation.name,
-      title: `${nameOf(second)} was acknowledged and had no effect on an instance whose clock is behind`,
+      title:
+        `${callDisplayName(second)} was acknowledged and had no effect ` +
+        'on an instance whose clock is behind',
       calls: [first, second],
       found,
       allowed: [['equal clocks', both]],
@@ -94,15 +102,15 @@ export const survivesClockError =
 const ownerColumn = /^(user|owner|author|creat(or|ed_?by)|customer|account|tenant)(_?id)?$/i;
 
 /** Checks that a user cannot overwrite or delete another user's row by its id. */
-export const respectsOwner =
-  (call: Call): Check =>
+export const rowOwnershipCheck =
+  (call: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const found = await state.serial(call);
     if (call.caller === undefined || !hasEffect(found)) return undefined;
-    const named = leavesOf(call.input).filter((leaf) =>
-      /(id|slug|code|^)$/i.test(fieldsOf(leaf).at(-1) ?? ''),
+    const named = jsonLeavesOf(call.input).filter((leaf) =>
+      /(id|slug|code|^)$/i.test(fieldNamesInPath(leaf).at(-1) ?? ''),
     );
-    const given = new Set(leavesOf(call.input).map(({ value }) => value));
+    const given = new Set(jsonLeavesOf(call.input).map(({ value }) => value));
 
     for (const [table, [row = {}]] of Object.entries(found.removed)) {
       const columns = Object.keys(row);
@@ -123,7 +131,7 @@ export const respectsOwner =
         continue;
 
       const verb = after ? 'change' : 'delete';
-      const title = `${nameOf(call)} let one user ${verb} another's row of \`${table}\``;
+      const title = `${callDisplayName(call)} let one user ${verb} another's row of \`${table}\``;
       return { check: 'ownership', subject: call.operation.name, title, calls: [call], found, allowed: [] };
     }
     return undefined;

@@ -1,10 +1,10 @@
-import { type Call, type DescribedOperation, isSuccess } from '../../calls/call.ts';
-import { jsonOf } from '../../calls/values.ts';
+import { type DescribedOperation, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { stringifyLeniently } from '../../calls/values.ts';
 import { eventIdField, isWebhook } from '../../calls/webhooks.ts';
-import { type Change, lineOf } from '../comparison.ts';
-import { subtract } from '../observation.ts';
-import { type Check, differingTables, nameOf } from './check.ts';
-import { repeatsSafely } from './undisturbed.ts';
+import { formatChangeLine, type ObservedChange } from '../comparison.ts';
+import { multisetDifference } from '../observation.ts';
+import { callDisplayName, differingTables, type ExplorationCheck } from './check.ts';
+import { idempotencyCheck } from './undisturbed.ts';
 
 /**
  * Matches the id field of an event's subject, such as a payment. It identifies an event that has no id of its
@@ -18,20 +18,20 @@ const logTable =
 const minuteMs = 60_000;
 
 /** Returns the request body. The operations of a standalone program keep it in the input's `body` field. */
-const bodyOf = ({ input }: Call): Record<string, unknown> => Object(Object(input).body ?? input);
+const bodyOf = ({ input }: SimulatedCall): Record<string, unknown> => Object(Object(input).body ?? input);
 
-function withBody(call: Call, fields: Record<string, unknown>): Call {
+function withBody(call: SimulatedCall, fields: Record<string, unknown>): SimulatedCall {
   const body = { ...bodyOf(call), ...fields };
   return { ...call, input: Object(call.input).body ? { ...Object(call.input), body } : body };
 }
 
-function idFieldOf(call: Call, pattern: RegExp): string | undefined {
+function idFieldOf(call: SimulatedCall, pattern: RegExp): string | undefined {
   const { path = '' } = call.operation as Partial<DescribedOperation>;
   return Object.keys(bodyOf(call)).find((field) => pattern.test(field) && !path.includes(`:${field}`));
 }
 
 /** Whether a call delivers a provider's event, as opposed to managing a user's own webhooks. */
-export function deliversEvent(call: Call): boolean {
+export function deliversWebhookEvent(call: SimulatedCall): boolean {
   const hasId = [eventIdField, subjectIdField].some((pattern) => idFieldOf(call, pattern) !== undefined);
   const isSignedIn = call.caller?.token !== undefined || call.caller?.user !== undefined;
   return isWebhook(call.operation) && hasId && !isSignedIn;
@@ -41,10 +41,10 @@ export function deliversEvent(call: Call): boolean {
  * Providers deliver events at least once, so this checks that a repeated delivery does not change the tables
  * again. It may add a row to a delivery log.
  */
-export const takesEventOnce =
-  (call: Call): Check =>
+export const webhookDuplicateCheck =
+  (call: SimulatedCall): ExplorationCheck =>
   async (state) => {
-    const violation = await repeatsSafely(call)(state);
+    const violation = await idempotencyCheck(call)(state);
     if (violation === undefined) return undefined;
 
     const { found, allowed } = violation;
@@ -65,7 +65,7 @@ function laterThan(value: unknown): unknown {
  * Returns a copy of the call whose event is newer than that of `older`, or undefined if the events carry no
  * order.
  */
-function asNewer(call: Call, older: Call): Call | undefined {
+function asNewer(call: SimulatedCall, older: SimulatedCall): SimulatedCall | undefined {
   const body = bodyOf(older);
   const idField = idFieldOf(older, eventIdField) ?? '';
   const fields = Object.keys(body).filter((field) => orderField.test(field) && laterThan(body[field]));
@@ -83,8 +83,8 @@ function asNewer(call: Call, older: Call): Call | undefined {
  * Providers deliver events in any order. If events carry a time or a sequence number, this checks that an
  * older event that arrives late does not revert a row.
  */
-export const takesEventsInOrder =
-  (older: Call, other: Call): Check =>
+export const webhookOrderCheck =
+  (older: SimulatedCall, other: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
     const newer = asNewer(other, older);
@@ -92,30 +92,30 @@ export const takesEventsInOrder =
 
     const inOrder = await state.serial(older, newer);
     const found = await state.serial(newer, older);
-    if (![...inOrder.replies, ...found.replies].every(isSuccess)) return undefined;
+    if (![...inOrder.replies, ...found.replies].every(isSuccessReply)) return undefined;
 
     // Returns the rows that the calls updated. Order matters only where the older event overwrites everything
     // that the newer one wrote to a row.
-    const overwrittenOf = async (...calls: Call[]): Promise<Change[]> => {
+    const overwrittenOf = async (...calls: SimulatedCall[]): Promise<ObservedChange[]> => {
       const observation = await state.serial(...calls);
       const rows = comparison.rows(observation, { ignoresCounters: true });
       return rows.filter(({ sign, table }) => sign === '+' && table in observation.removed);
     };
-    const isSame = (one: Change[], two: Change[]): boolean =>
-      jsonOf(one.map(lineOf)) === jsonOf(two.map(lineOf));
+    const isSame = (one: ObservedChange[], two: ObservedChange[]): boolean =>
+      stringifyLeniently(one.map(formatChangeLine)) === stringifyLeniently(two.map(formatChangeLine));
     const late = await overwrittenOf(newer, older);
     const expected = await overwrittenOf(older, newer);
     const isSetBack =
       isSame(late, await overwrittenOf(older)) &&
       isSame(expected, await overwrittenOf(newer)) &&
-      subtract(late, expected, lineOf).length > 0 &&
+      multisetDifference(late, expected, formatChangeLine).length > 0 &&
       expected.length > 0;
     if (!isSetBack) return undefined;
 
     return {
       check: 'event-order',
       subject: older.operation.name,
-      title: `${nameOf(older)} let an older event that arrived late overwrite a newer one`,
+      title: `${callDisplayName(older)} let an older event that arrived late overwrite a newer one`,
       calls: [newer, older],
       found,
       allowed: [['the events in their order', inOrder]],

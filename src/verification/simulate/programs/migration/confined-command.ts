@@ -6,7 +6,7 @@ import { HoldfastError } from '../../../../foundation/std/index.ts';
 import type { Environment } from '../../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import { nodeCommandsOf } from '../node-command.ts';
-import { redirectConnections, refuseNativeCode, relayAndRun, scriptCalling } from './guests.ts';
+import { commonJsScriptCalling, redirectConnections, refuseNativeCode, relayAndRun } from './guests.ts';
 
 export interface CommandConfinement {
   readonly workingFolder: string;
@@ -119,11 +119,11 @@ function inNamespace(command: string, confinement: CommandConfinement): Launch[]
   const hasNamespaces = status === 0;
   if (!hasNamespaces) return undefined;
 
-  const nodeOptions = preloading(confinement, scriptCalling(redirectConnections, socketPath, true));
+  const nodeOptions = preloading(confinement, commonJsScriptCalling(redirectConnections, socketPath, true));
   const relay = save(
     confinement,
     'relay.cjs',
-    scriptCalling(relayAndRun, socketPath, command, nodeOptions),
+    commonJsScriptCalling(relayAndRun, socketPath, command, nodeOptions),
   );
   return [{ argv: argvFor(relay) }];
 }
@@ -148,8 +148,8 @@ function intercepted(command: string, confinement: CommandConfinement): Launch[]
   }
 
   const script =
-    scriptCalling(redirectConnections, confinement.socketPath, false) +
-    scriptCalling(refuseNativeCode, refusedExitCode);
+    commonJsScriptCalling(redirectConnections, confinement.socketPath, false) +
+    commonJsScriptCalling(refuseNativeCode, refusedExitCode);
   const nodeOptions = preloading(confinement, script);
   return commands.map(({ env, args }) => ({
     argv: ['node', ...args],

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 // text, so they may use nothing but their parameters and Node's globals.
 
 /** Returns a CommonJS script that calls the function. */
-export function scriptCalling<Args extends unknown[]>(
+export function commonJsScriptCalling<Args extends unknown[]>(
   guest: (load: NodeJS.Require, ...args: Args) => void,
   ...args: Args
 ): string {

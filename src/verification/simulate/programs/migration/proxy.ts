@@ -3,9 +3,14 @@ import { createServer, type Socket } from 'node:net';
 import { describeError, HoldfastError } from '../../../../foundation/std/index.ts';
 import { confineSql } from '../../postgres/confinement.ts';
 import type { LockstepPostgres } from '../../postgres/lockstep.ts';
-import { readStartupPacket, type Startup, sessionSql, startupResponse } from '../../postgres/startup.ts';
-import { virtualSql, withRealSql } from '../../postgres/virtual-sql.ts';
-import { fatalError, MessageReader, mapSqlText } from '../../postgres/wire.ts';
+import {
+  readStartupPacket,
+  type StartupMessage,
+  sessionSql,
+  startupResponse,
+} from '../../postgres/startup.ts';
+import { virtualizeSql, withRealSql } from '../../postgres/virtual-sql.ts';
+import { encodeFatalError, MessageReader, mapSqlText } from '../../postgres/wire.ts';
 
 const insufficientPrivilege = '42501';
 /** The server's response to a request for TLS or GSS encryption that it declines. */
@@ -44,7 +49,7 @@ export class MigrationProxy {
   async #serve(client: Socket): Promise<void> {
     this.#sockets.push(client.on('error', () => {}));
     const reader = new MessageReader();
-    const rewrite = (sql: string): string => virtualSql(confineSql(sql, this.#postgres.isPrivate));
+    const rewrite = (sql: string): string => virtualizeSql(confineSql(sql, this.#postgres.isPrivate));
     let server: Socket | undefined;
 
     try {
@@ -62,14 +67,14 @@ export class MigrationProxy {
       }
     } catch (error) {
       if (error instanceof HoldfastError) this.#refusal ??= error;
-      client.write(fatalError(insufficientPrivilege, describeError(error)));
+      client.write(encodeFatalError(insufficientPrivilege, describeError(error)));
     }
 
     client.end();
     server?.end();
   }
 
-  async #connect(client: Socket, { settings }: Startup): Promise<Socket> {
+  async #connect(client: Socket, { settings }: StartupMessage): Promise<Socket> {
     const { databases } = this.#postgres;
 
     // Each session has its own seed, so that sessions generate different UUIDs.

@@ -1,14 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { statementsOf } from '../../../../storage/database/engines/index.ts';
+import { splitSqlStatements } from '../../../../storage/database/engines/index.ts';
 import type { Environment } from '../../../virtual-node/index.ts';
 import { confineSql } from '../../postgres/confinement.ts';
 import type { LockstepPostgres } from '../../postgres/lockstep.ts';
 import { sessionSql } from '../../postgres/startup.ts';
-import { virtualSql } from '../../postgres/virtual-sql.ts';
+import { virtualizeSql } from '../../postgres/virtual-sql.ts';
 import { errorField, message, query } from '../../postgres/wire.ts';
-import { readInputFile, refuseFile } from '../input-file.ts';
+import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 import { runConfined } from './confined-command.ts';
 import { MigrationProxy } from './proxy.ts';
 
@@ -67,15 +67,15 @@ async function applyFile(postgres: LockstepPostgres, database: string, file: str
   const backend = await postgres.databases.acquire(database);
   await backend.command(sessionSql([['lock_timeout', '0']], 0));
 
-  for (const sql of statementsOf(text)) {
+  for (const sql of splitSqlStatements(text)) {
     const isCopy = /\bFROM stdin$/i.test(sql);
     const data = isCopy ? [message(copyData, rows.shift()), message(copyDone)] : [];
-    const rewritten = virtualSql(confineSql(sql, postgres.isPrivate));
+    const rewritten = virtualizeSql(confineSql(sql, postgres.isPrivate));
     const response = await backend.send([query(rewritten), ...data]);
 
     const problem = errorField(response, 'text');
     const start = sql.replaceAll(/^--.*/gm, '').trim().split('\n', 1);
-    if (problem !== undefined) refuseFile(file, `cannot be applied: ${problem}, in: ${start}`);
+    if (problem !== undefined) throwInvalidInputFile(file, `cannot be applied: ${problem}, in: ${start}`);
   }
 
   await postgres.databases.release(backend);

@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { unescape as unescapeUri } from 'node:querystring';
 import { parse } from 'yaml';
 import { isRecord } from '../../calls/values.ts';
-import { readInputFile, refuseFile } from '../input-file.ts';
+import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 import { limits } from '../limits.ts';
 
 export type OpenApiObject = Readonly<Record<string, unknown>>;
@@ -20,9 +20,9 @@ export class OpenApiDocument {
     this.root = Object(this.#load(file));
 
     if (this.root.swagger !== undefined)
-      refuseFile(file, 'is Swagger 2. Convert it to OpenAPI 3.0 or 3.1.');
+      throwInvalidInputFile(file, 'is Swagger 2. Convert it to OpenAPI 3.0 or 3.1.');
     if (!/^3\b/.test(String(this.root.openapi))) {
-      refuseFile(file, 'is not an OpenAPI 3.0 or 3.1 document: it has no such `openapi` field.');
+      throwInvalidInputFile(file, 'is not an OpenAPI 3.0 or 3.1 document: it has no such `openapi` field.');
     }
   }
 
@@ -31,7 +31,7 @@ export class OpenApiDocument {
     let part = given;
     for (let count = 0; isRecord(part) && typeof part.$ref === 'string'; count++) {
       if (count > limits.nestingMax)
-        refuseFile(this.#file, `has a $ref that leads to itself: ${part.$ref}`);
+        throwInvalidInputFile(this.#file, `has a $ref that leads to itself: ${part.$ref}`);
       part = this.#target(part.$ref, this.#homes.get(part) ?? this.#file);
     }
     return isRecord(part) ? part : {};
@@ -44,7 +44,7 @@ export class OpenApiDocument {
   #target(reference: string, home: string): unknown {
     const isRemote = /^([a-z][\w+.-]*:|[\\/]{2})/i.test(reference);
     if (isRemote) {
-      refuseFile(
+      throwInvalidInputFile(
         home,
         `has the remote $ref ${reference}, which is never fetched. Bundle the document first.`,
       );
@@ -57,7 +57,7 @@ export class OpenApiDocument {
       target = Object(target)[name];
     }
 
-    return target ?? refuseFile(home, `has a $ref to nothing: ${reference}`);
+    return target ?? throwInvalidInputFile(home, `has a $ref to nothing: ${reference}`);
   }
 
   #load(file: string): unknown {
@@ -67,7 +67,7 @@ export class OpenApiDocument {
     const mark = (value: unknown, depth: number): void => {
       if (typeof value !== 'object' || value === null || this.#homes.has(value)) return;
       if (depth > limits.nestingMax)
-        refuseFile(file, `is nested more than ${limits.nestingMax} levels deep.`);
+        throwInvalidInputFile(file, `is nested more than ${limits.nestingMax} levels deep.`);
 
       this.#homes.set(value, file);
       for (const item of Object.values(value)) mark(item, depth + 1);
@@ -84,6 +84,9 @@ function parseText(file: string, text: string): unknown {
     const looksLikeJson = /^\s*\{\s*"/.test(text);
     return looksLikeJson ? JSON.parse(text) : parse(text, { merge: true, logLevel: 'error' });
   } catch (error) {
-    return refuseFile(file, `is not valid JSON or YAML: ${(error as Error).message.split('\n', 1)}`);
+    return throwInvalidInputFile(
+      file,
+      `is not valid JSON or YAML: ${(error as Error).message.split('\n', 1)}`,
+    );
   }
 }

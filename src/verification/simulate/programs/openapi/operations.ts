@@ -1,7 +1,7 @@
 import type { JsonSchema } from '../../../../application/api/schemas/index.ts';
 import type { DescribedOperation } from '../../calls/call.ts';
 import { isRecord } from '../../calls/values.ts';
-import { refuseFile } from '../input-file.ts';
+import { throwInvalidInputFile } from '../input-file.ts';
 import { sendRequest } from '../request.ts';
 import { OpenApiDocument, type OpenApiObject } from './document.ts';
 import { pathParameter, requestForRoute } from './route.ts';
@@ -37,7 +37,7 @@ export function readOpenApi(file: string, service: string): DescribedOperation[]
       });
   });
 
-  if (operations.length === 0) refuseFile(file, 'has no operations under `paths`.');
+  if (operations.length === 0) throwInvalidInputFile(file, 'has no operations under `paths`.');
   return operations;
 }
 

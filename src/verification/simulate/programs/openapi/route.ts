@@ -1,4 +1,4 @@
-import type { Call } from '../../calls/call.ts';
+import type { SimulatedCall } from '../../calls/call.ts';
 import { isRecord } from '../../calls/values.ts';
 import type { RequestParts } from '../request.ts';
 import type { OpenApiObject } from './document.ts';
@@ -17,7 +17,7 @@ interface Route {
 }
 
 /** Puts the input and the credentials of a call where the OpenAPI operation expects them. */
-export function requestForRoute(route: Route, call: Call): RequestParts {
+export function requestForRoute(route: Route, call: SimulatedCall): RequestParts {
   const { method, path, parameters, contentType, scheme } = route;
   const { token, headers: callerHeaders, cookies: callerCookies } = call.caller ?? {};
   const input = Object(call.input);

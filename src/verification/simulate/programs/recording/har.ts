@@ -3,17 +3,17 @@ import { basename, dirname, join } from 'node:path';
 import { parse as parseQuery } from 'node:querystring';
 import { parseCookie } from 'cookie';
 import { z } from 'zod';
-import type { Reply } from '../../calls/call.ts';
-import { cookiesOf } from '../../calls/http.ts';
+import type { CallReply } from '../../calls/call.ts';
+import { parseCookieHeaders } from '../../calls/http.ts';
 import { parseIfJson } from '../../calls/values.ts';
-import { readInputFile, refuseFile } from '../input-file.ts';
+import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 import { limits } from '../limits.ts';
 import { type RequestParts, reusableHeadersOf, sampleFilePlaceholder } from '../request.ts';
 
 /** A recorded request, and the response that it had. */
 export interface RecordedExchange {
   readonly request: RequestParts;
-  readonly reply: Reply;
+  readonly reply: CallReply;
 }
 
 const text = z.string().nullish();
@@ -50,9 +50,12 @@ export function readHar(file: string): RecordedExchange[] {
   const own = calls.filter(({ request }) => new URL(request.url).origin === origin);
 
   if (own.length === 0)
-    refuseFile(file, 'has no answered requests, apart from assets. Record some use of the application.');
+    throwInvalidInputFile(
+      file,
+      'has no answered requests, apart from assets. Record some use of the application.',
+    );
   if (own.length > limits.recordedRequestsMax) {
-    refuseFile(
+    throwInvalidInputFile(
       file,
       `has ${own.length} requests to ${origin}. Record at most ${limits.recordedRequestsMax}.`,
     );
@@ -60,7 +63,7 @@ export function readHar(file: string): RecordedExchange[] {
 
   const exchanges = own.map((entry) => exchangeOf(entry, dirname(file)));
   if (isDeeperThan(limits.nestingMax, exchanges))
-    refuseFile(file, `has a body that is nested more than ${limits.nestingMax} levels deep.`);
+    throwInvalidInputFile(file, `has a body that is nested more than ${limits.nestingMax} levels deep.`);
   return exchanges;
 }
 
@@ -72,19 +75,22 @@ function isDeeperThan(depth: number, value: unknown): boolean {
 function parseEntries(file: string): Entry[] {
   const source = readInputFile(file);
   if (source.startsWith('PK'))
-    refuseFile(file, 'is a zip archive. Unpack it, and name the .har file in it.');
+    throwInvalidInputFile(file, 'is a zip archive. Unpack it, and name the .har file in it.');
 
   // Parse errors are not passed on, because the parser's message would quote the file, which contains
   // credentials.
   const json = parseIfJson(source);
   if (typeof json === 'string')
-    refuseFile(file, 'is not a HAR file: it is not valid JSON. Save the recording again.');
+    throwInvalidInputFile(file, 'is not a HAR file: it is not valid JSON. Save the recording again.');
 
   const { data, error } = Har.safeParse(json);
   const [issue] = error?.issues ?? [];
   return (
     data?.log.entries ??
-    refuseFile(file, `is not a HAR file. At ${issue?.path.join('.') || 'the top'}: ${issue?.message}.`)
+    throwInvalidInputFile(
+      file,
+      `is not a HAR file. At ${issue?.path.join('.') || 'the top'}: ${issue?.message}.`,
+    )
   );
 }
 
@@ -162,7 +168,7 @@ function exchangeOf({ request, response }: Entry, folder: string): RecordedExcha
       status: response.status,
       body: parseIfJson(textOf(response.content, folder).replace(/^"([^"\\]*)"$/, '$1')),
       headers: reusableHeadersOf(headersOf(response)),
-      cookies: cookiesOf(cookieLines(response, 'set-cookie')),
+      cookies: parseCookieHeaders(cookieLines(response, 'set-cookie')),
     },
   };
 }

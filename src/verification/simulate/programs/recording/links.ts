@@ -1,12 +1,17 @@
-import type { Reply } from '../../calls/call.ts';
-import { fieldsOf, type Leaf, leavesOf, wordsOf } from '../../calls/values.ts';
+import type { CallReply } from '../../calls/call.ts';
+import {
+  fieldNamesInPath,
+  type JsonLeaf,
+  jsonLeavesOf,
+  splitIntoSingularWords,
+} from '../../calls/values.ts';
 import type { RecordedExchange } from './har.ts';
 
 // A recording was made on another database, where order 57 may be order 1 here. So each id or token in a
 // request is traced to the response that it came from, and is replaced by what that response holds now.
 
 /** A value in the response to a recorded request. */
-export interface IssuedValue extends Leaf {
+export interface IssuedValue extends JsonLeaf {
   readonly index: number;
 }
 
@@ -25,7 +30,7 @@ const withoutScheme = (value: unknown): unknown =>
   typeof value === 'string' ? value.replace(/^(Bearer|Token|JWT) (?=\S+$)/, '') : value;
 
 /** The values that a client may take from a response: from its body, cookies, headers and HTML forms. */
-export function valuesIssuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
+export function valuesIssuedBy({ body, cookies, headers = {} }: CallReply): JsonLeaf[] {
   const tags = typeof body === 'string' ? (body.match(pageTag) ?? []) : [];
   const fields = tags.map((tag) => [
     /\bname=["']?([^"'\s>]*)/.exec(tag)?.[1],
@@ -37,7 +42,7 @@ export function valuesIssuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
   const id = typeof body === 'string' && /^\S{1,2000}$/.test(body) ? body : undefined;
 
   const data = typeof body === 'string' ? { id, ...Object.fromEntries(fields) } : body;
-  const leaves = leavesOf({ body: data, cookies, headers: { ...headers, location } });
+  const leaves = jsonLeavesOf({ body: data, cookies, headers: { ...headers, location } });
   return leaves.map(({ path, value }) => ({ path, value: withoutScheme(value) }));
 }
 
@@ -59,7 +64,7 @@ export class IssuedValueIndex {
     const isScalar = typeof value === 'string' || typeof value === 'number';
     if (!isScalar || value === '') return undefined;
 
-    const wanted = wordsOf(name);
+    const wanted = splitIntoSingularWords(name);
     const earlier = this.#byValue.get(String(value))?.filter((each) => each.index < index) ?? [];
 
     const scored = earlier.map((source) => ({ source, score: this.#score(source, wanted) }));
@@ -73,14 +78,14 @@ export class IssuedValueIndex {
    */
   #score(source: IssuedValue, wanted: readonly string[]): number {
     const { method, path } = (this.#exchanges[source.index] as RecordedExchange).request;
-    const [field = '', parent = ''] = fieldsOf(source).reverse();
-    const words = wordsOf(field);
+    const [field = '', parent = ''] = fieldNamesInPath(source).reverse();
+    const words = splitIntoSingularWords(field);
 
     // The subject is what the value belongs to: `order` for `orderId`, for `order.id`, or for `id` of /order.
     const isNested = !/^(body|data|items|results|rows|headers)$/.test(parent);
     const collection = path.split('/').findLast((segment) => /^\D+$/.test(segment)) ?? '';
     const owner = isNested ? parent : collection;
-    const subject = words.length > 1 ? words : wordsOf(owner);
+    const subject = words.length > 1 ? words : splitIntoSingularWords(owner);
 
     const last = wanted.at(-1) ?? '';
     const isReference = identifying.test(last) || party.test(last) || subject.includes(last);
@@ -104,8 +109,10 @@ export class IssuedValueIndex {
 }
 
 /** Returns the value that the new response has in place of a recorded one. */
-export function counterpartOf(source: IssuedValue, reply: Reply): unknown {
-  const alike = valuesIssuedBy(reply).filter((leaf) => fieldsOf(leaf).join() === fieldsOf(source).join());
+export function replayedValueFor(source: IssuedValue, reply: CallReply): unknown {
+  const alike = valuesIssuedBy(reply).filter(
+    (leaf) => fieldNamesInPath(leaf).join() === fieldNamesInPath(source).join(),
+  );
   const sameValue = alike.find(({ value }) => value === source.value);
   const samePosition = alike.find(({ path }) => path.join() === source.path.join());
 

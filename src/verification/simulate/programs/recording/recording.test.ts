@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { harDocumentOf, harEntry } from '../testing/har.ts';
 import { temporaryProject } from '../testing/project.ts';
-import { Recording } from './recording.ts';
+import { RecordedCallSource } from './recording.ts';
 
 const saved = (content) => join(temporaryProject({ 'a.har': content }), 'a.har');
-const read = (content) => new Recording(saved(content), 'app');
+const read = (content) => new RecordedCallSource(saved(content), 'app');
 const after = async (recording, ...replies) =>
   (await recording.propose({ history: replies.map((reply) => ({ reply })) }))[0];
 
@@ -102,5 +102,5 @@ it.each([
 it('refuses an oversized file', () => {
   const file = saved('');
   truncateSync(file, limits.fileBytesMax + 1);
-  expect(() => new Recording(file, 'app')).toThrow('is larger than 64 MiB');
+  expect(() => new RecordedCallSource(file, 'app')).toThrow('is larger than 64 MiB');
 });

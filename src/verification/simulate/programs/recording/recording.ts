@@ -1,11 +1,17 @@
 import { unescape as unescapeUri } from 'node:querystring';
-import type { Call, CallableOperation, CallSource, Reply, Situation } from '../../calls/call.ts';
-import { fieldsOf, isRecord, leavesOf } from '../../calls/values.ts';
+import type {
+  CallableOperation,
+  CallReply,
+  CallSource,
+  CallSourceContext,
+  SimulatedCall,
+} from '../../calls/call.ts';
+import { fieldNamesInPath, isRecord, jsonLeavesOf } from '../../calls/values.ts';
 import { limits } from '../limits.ts';
 import { sendRequest } from '../request.ts';
 import { type RecordedExchange, readHar } from './har.ts';
-import { counterpartOf, IssuedValueIndex, looksRandom } from './links.ts';
-import { redactorOf } from './secrets.ts';
+import { IssuedValueIndex, looksRandom, replayedValueFor } from './links.ts';
+import { createRedactor } from './secrets.ts';
 
 const tokenField = /^((access|auth)_?)?token$|^jwt$/i;
 
@@ -17,7 +23,7 @@ interface RecordedRequest extends RecordedExchange {
 }
 
 /** Repeats the requests of a HAR file, with the ids, tokens and cookies of the new responses. */
-export class Recording implements CallSource {
+export class RecordedCallSource implements CallSource {
   readonly isScript = true;
   readonly toleratesServerErrors = true;
   readonly redact: (text: string) => string;
@@ -29,7 +35,7 @@ export class Recording implements CallSource {
 
   constructor(file: string, service: string) {
     const exchanges = readHar(file);
-    this.redact = redactorOf(exchanges);
+    this.redact = createRedactor(exchanges);
     this.#links = new IssuedValueIndex(exchanges);
     this.#requests = exchanges.map((exchange, index) => this.#read(exchange, index, service));
     this.#isSanitized = exchanges.every(
@@ -42,7 +48,7 @@ export class Recording implements CallSource {
     return [...this.#operations.values()];
   }
 
-  async propose({ history }: Pick<Situation, 'history'>): Promise<Call[]> {
+  async propose({ history }: Pick<CallSourceContext, 'history'>): Promise<SimulatedCall[]> {
     const next = history.length;
     if (next >= this.#requests.length) return [];
 
@@ -81,7 +87,7 @@ export class Recording implements CallSource {
   }
 
   /** Returns undefined if the request needs a response that has not come yet. */
-  #callAt(index: number, replies: readonly Reply[]): Call | undefined {
+  #callAt(index: number, replies: readonly CallReply[]): SimulatedCall | undefined {
     const { request, operation, ids, reply } = this.#requests[index] as RecordedRequest;
     let isEarly = false;
 
@@ -102,7 +108,7 @@ export class Recording implements CallSource {
 
       const actual = replies[source.index];
       isEarly ||= actual === undefined;
-      const counterpart = (actual && counterpartOf(source, actual)) ?? value;
+      const counterpart = (actual && replayedValueFor(source, actual)) ?? value;
       return typeof value === 'number' ? Number(counterpart) : String(counterpart);
     };
 
@@ -137,9 +143,9 @@ function mapValues<From, To>(
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]));
 }
 
-function latestToken(replies: readonly Reply[]): string | undefined {
-  const found = leavesOf(replies.map(({ body }) => body)).findLast((leaf) =>
-    tokenField.test(fieldsOf(leaf).at(-1) ?? ''),
+function latestToken(replies: readonly CallReply[]): string | undefined {
+  const found = jsonLeavesOf(replies.map(({ body }) => body)).findLast((leaf) =>
+    tokenField.test(fieldNamesInPath(leaf).at(-1) ?? ''),
   );
   return typeof found?.value === 'string' ? found.value.replace(/^Bearer /, '') : undefined;
 }

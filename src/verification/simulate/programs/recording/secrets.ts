@@ -1,4 +1,4 @@
-import { fieldsOf, leavesOf } from '../../calls/values.ts';
+import { fieldNamesInPath, jsonLeavesOf } from '../../calls/values.ts';
 import type { RecordedExchange } from './har.ts';
 
 const typedSecret = /pass(w|phrase|code|$)|pwd|^(otp|pin|cv[cv])$|card.?num/;
@@ -12,9 +12,12 @@ const literally = (text: string): string =>
   text.replaceAll(/[^\w]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Returns the function that hides a recording's credentials in a text. */
-export function redactorOf(exchanges: readonly RecordedExchange[]): (text: string) => string {
-  const secrets = leavesOf(exchanges)
-    .filter((leaf) => fieldsOf(leaf).includes('cookies') || secretName.test(fieldsOf(leaf).at(-1) ?? ''))
+export function createRedactor(exchanges: readonly RecordedExchange[]): (text: string) => string {
+  const secrets = jsonLeavesOf(exchanges)
+    .filter(
+      (leaf) =>
+        fieldNamesInPath(leaf).includes('cookies') || secretName.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+    )
     .filter(({ value }) => typeof value === 'string' || typeof value === 'number')
     .map(({ value }) => String(value).replace(/^(Bearer|Basic|Token) /i, ''))
     .filter((secret) => secret.length >= secretLengthMin);

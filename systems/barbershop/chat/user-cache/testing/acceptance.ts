@@ -3,9 +3,9 @@ import { openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { createLogger } from 'holdfast/telemetry';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ChangedUsers } from '../../changed-users.ts';
+import { UserChangeRepository } from '../../changed-users.ts';
 import { UserDirectory } from '../../people.ts';
-import type { Person } from '../../person.ts';
+import type { ChatUser } from '../../person.ts';
 import { migrations, type Tables } from '../../schema.ts';
 import { openUserCache, type UserCache } from '../user-cache.ts';
 
@@ -33,7 +33,7 @@ const ids = Array.from({ length: 30 }, (_, index) => index + 1);
 export function userCacheAcceptance(name: string, startNodes: () => Promise<ShardNodes>): void {
   let nodes: ShardNodes;
   let database: Database<Tables>;
-  let changedUsers: ChangedUsers;
+  let changedUsers: UserChangeRepository;
   let caches: UserCache[];
   let logged: string[];
   /** Each user's current session in authen, by user id. */
@@ -42,7 +42,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
   /** Returns one instance's user lookup, with the ids that it had to fetch from authen. */
   function peopleAt(view: 0 | 1) {
     const asked: number[] = [];
-    const check = async (id: number): Promise<Person | undefined> => {
+    const check = async (id: number): Promise<ChatUser | undefined> => {
       asked.push(id);
       const session = sessions.get(id);
       const names = { firstName: 'Anna', lastName: 'Dunn', userType: 'customer' };
@@ -71,7 +71,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
     sessions = new Map(ids.map((id) => [id, 0]));
     nodes = await startNodes();
     database = await openDatabase({ file: ':memory:' }, { host, schema: { owner: 'chat', migrations } });
-    changedUsers = new ChangedUsers(database);
+    changedUsers = new UserChangeRepository(database);
     const write = (line: string) => logged.push(line);
     const log = createLogger({ format: 'text', level: 'info', service: 'chat', write });
     caches = await Promise.all(
@@ -118,7 +118,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       const { people, asked } = peopleAt(0);
       const before = await people.fetch(5);
       await change([5]);
-      await caches[1]?.set('5', before as Person);
+      await caches[1]?.set('5', before as ChatUser);
       asked.length = 0;
       expect(await people.find(5)).toMatchObject({ session: 1 });
       expect(asked).toEqual([5]);

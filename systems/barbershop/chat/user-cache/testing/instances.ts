@@ -4,10 +4,10 @@ import { nodeHost } from 'holdfast/host/node';
 import { defineService, type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
 import { createLogger } from 'holdfast/telemetry';
-import { Messages } from '../../messages.ts';
-import { Peers } from '../../peers.ts';
-import { Presence } from '../../presence.ts';
-import { Rooms } from '../../rooms.ts';
+import { MessageRepository } from '../../messages.ts';
+import { ChatPeerLinks } from '../../peers.ts';
+import { PresenceTracker } from '../../presence.ts';
+import { ChatRoomRegistry } from '../../rooms.ts';
 import type { ShardNodes } from './acceptance.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -15,19 +15,19 @@ const log = createLogger({ format: 'text', level: 'fatal', service: 'chat' });
 
 interface Running {
   readonly service: RunningService;
-  readonly peers: Peers;
+  readonly peers: ChatPeerLinks;
 }
 
 /** Starts only the peer links of a chat instance. */
 async function start(address: string, addresses: readonly string[], ownShard: Shard): Promise<Running> {
   const database = await openDatabase({ file: ':memory:' }, { host });
-  const made = Promise.withResolvers<Peers>();
+  const made = Promise.withResolvers<ChatPeerLinks>();
   const definition = defineService({
     name: 'chat',
     http(app, context) {
-      const rooms = new Rooms(new Messages(database, host.clock), context);
-      const presence = new Presence(rooms);
-      const peers = new Peers({ address, addresses }, { rooms, presence, ownShard }, context);
+      const rooms = new ChatRoomRegistry(new MessageRepository(database, host.clock), context);
+      const presence = new PresenceTracker(rooms);
+      const peers = new ChatPeerLinks({ address, addresses }, { rooms, presence, ownShard }, context);
       made.resolve(peers);
       app.addHook('onClose', async () => {
         rooms.close();

@@ -1,4 +1,4 @@
-import { digestOf } from '../../digest.ts';
+import { idempotencyDigestOf } from '../../digest.ts';
 import { OrderBook } from '../book.ts';
 import { decodeRequestState, encodeCommand } from '../commands.ts';
 import type { CatalogResult, CoordinatorEffect, CoordinatorInput, OrderResult } from '../events.ts';
@@ -27,7 +27,7 @@ export class CoordinatorUnderTest {
   }
 
   order(ticket: number, key: string, forMs = 60_000): void {
-    const wish = { key: digestOf(key), name: 'Tux', quantity: 1, offset: 0 };
+    const wish = { key: idempotencyDigestOf(key), name: 'Tux', quantity: 1, offset: 0 };
     this.step({ type: 'ordered', ticket, ...wish, untilMs: this.#nowMs + forMs });
   }
 

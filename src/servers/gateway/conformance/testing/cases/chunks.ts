@@ -1,7 +1,16 @@
-import { type Case, casesWithRule, chunked, type ExpectedOutcome, isForwarded, refused } from '../case.ts';
+import {
+  type ConformanceCase,
+  casesWithRule,
+  chunked,
+  type ExpectedOutcome,
+  isForwarded,
+  refused,
+} from '../case.ts';
 
 /** Builds cases from chunked bodies and the content that the upstream must receive. */
-const heard = (bodies: Readonly<Record<string, readonly [string | readonly string[], string]>>): Case[] =>
+const heard = (
+  bodies: Readonly<Record<string, readonly [string | readonly string[], string]>>,
+): ConformanceCase[] =>
   Object.entries(bodies).map(([name, [body, heard]]) => ({
     name,
     rule: '9112 7.1',
@@ -14,7 +23,7 @@ const size = (line: string): string => chunked(`${line}\r\nhello\r\n0\r\n\r\n`);
 const trailer = (line: string): string => chunked(`5\r\nhello\r\n0\r\n${line}\r\n\r\n`);
 const bad: ExpectedOutcome = refused;
 
-export const chunkCases: readonly Case[] = [
+export const chunkCases: readonly ConformanceCase[] = [
   ...heard({
     'one chunk': ['5\r\nhello\r\n0\r\n\r\n', 'hello'],
     'two chunks': ['5\r\nhello\r\n6\r\n world\r\n0\r\n\r\n', 'hello world'],

@@ -1,11 +1,19 @@
-import { type Case, casesWithRule, get, head, isForwarded, refused, refusedWith } from '../case.ts';
+import {
+  type ConformanceCase,
+  casesWithRule,
+  get,
+  isForwarded,
+  rawHttpHead,
+  refused,
+  refusedWith,
+} from '../case.ts';
 
 const withHost = (...values: readonly string[]): string =>
-  head('GET /probe HTTP/1.1', ...values.map((value) => `Host: ${value}`));
+  rawHttpHead('GET /probe HTTP/1.1', ...values.map((value) => `Host: ${value}`));
 
-export const fieldCases: readonly Case[] = [
+export const fieldCases: readonly ConformanceCase[] = [
   ...casesWithRule('9110 5.5', isForwarded, {
-    'names in any case, tab before a value, empty value': head(
+    'names in any case, tab before a value, empty value': rawHttpHead(
       'GET /probe HTTP/1.1',
       'hOsT:\tprobe',
       'Empty:',
@@ -68,12 +76,12 @@ export const fieldCases: readonly Case[] = [
     'ten thousand fields': get(...Array.from({ length: 10_000 }, (_, n) => `X-${n}: a`)),
   }),
   ...casesWithRule('9110 15.5.15', refusedWith(414), {
-    'a target of 100 KB': head(`GET /probe?${'a'.repeat(100_000)} HTTP/1.1`, 'Host: probe'),
+    'a target of 100 KB': rawHttpHead(`GET /probe?${'a'.repeat(100_000)} HTTP/1.1`, 'Host: probe'),
   }),
   ...casesWithRule('9112 3', refused, {
-    'a method of 100 KB': head(`${'A'.repeat(100_000)} /probe HTTP/1.1`),
+    'a method of 100 KB': rawHttpHead(`${'A'.repeat(100_000)} /probe HTTP/1.1`),
   }),
   ...casesWithRule('9112 3', isForwarded, {
-    'a target of 8,000 bytes': head(`GET /probe?${'a'.repeat(7_990)} HTTP/1.1`, 'Host: probe'),
+    'a target of 8,000 bytes': rawHttpHead(`GET /probe?${'a'.repeat(7_990)} HTTP/1.1`, 'Host: probe'),
   }),
 ];

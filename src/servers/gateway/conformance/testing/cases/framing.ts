@@ -1,30 +1,34 @@
 import {
-  type Case,
+  type ConformanceCase,
   casesWithRule,
   get,
-  head,
-  host,
   isForwarded,
   isForwardedThenClosed,
-  post,
+  probeHostLine,
+  rawHttpHead,
+  rawPostRequest,
   refused,
   refusedWith,
 } from '../case.ts';
 
-const length = (value: string): string => post(`Content-Length: ${value}`);
-const coding = (value: string): string => post(`Transfer-Encoding: ${value}`);
-const both = (value: string): string => post(`Transfer-Encoding: ${value}`, 'Content-Length: 5');
+const length = (value: string): string => rawPostRequest(`Content-Length: ${value}`);
+const coding = (value: string): string => rawPostRequest(`Transfer-Encoding: ${value}`);
+const both = (value: string): string => rawPostRequest(`Transfer-Encoding: ${value}`, 'Content-Length: 5');
 
 /** A complete request inside a body. A server that misreads the framing responds to it. */
-const inner = head('GET /probe/smuggled HTTP/1.1', host);
-const hidden = (...fields: readonly string[]): string =>
-  head('POST /probe HTTP/1.1', host, ...fields.map((field) => field.replace('N', `${5 + inner.length}`))) +
-  `0\r\n\r\n${inner}`;
+const chunkedHttp10Head = rawHttpHead('POST /probe HTTP/1.0', probeHostLine, 'Transfer-Encoding: chunked');
+const emptyPost = rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 0');
+const inner = rawHttpHead('GET /probe/smuggled HTTP/1.1', probeHostLine);
 
-export const framingCases: readonly Case[] = [
+function hidden(...fields: readonly string[]): string {
+  const sized = fields.map((field) => field.replace('N', `${5 + inner.length}`));
+  return `${rawHttpHead('POST /probe HTTP/1.1', probeHostLine, ...sized)}0\r\n\r\n${inner}`;
+}
+
+export const framingCases: readonly ConformanceCase[] = [
   ...casesWithRule('9112 6.2', isForwarded, {
-    'a length of 0': head('POST /probe HTTP/1.1', host, 'Content-Length: 0'),
-    'no length': head('POST /probe HTTP/1.1', host),
+    'a length of 0': rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 0'),
+    'no length': rawHttpHead('POST /probe HTTP/1.1', probeHostLine),
     'tab before the length': length('\t5'),
     'white space around the length': length('   5  '),
   }).map((row) =>
@@ -33,20 +37,20 @@ export const framingCases: readonly Case[] = [
   ...['GET', 'HEAD', 'OPTIONS', 'DELETE'].map((method) => ({
     name: `${method} with a body`,
     rule: '9110 9.3.1',
-    sent: `${head(`${method} /probe HTTP/1.1`, host, 'Content-Length: 5')}hello`,
+    sent: `${rawHttpHead(`${method} /probe HTTP/1.1`, probeHostLine, 'Content-Length: 5')}hello`,
     expected: isForwarded,
   })),
   {
     name: 'a body that comes late',
     rule: '9112 6.3',
-    sent: [head('POST /probe HTTP/1.1', host, 'Content-Length: 10'), 'hello', 'hello'],
+    sent: [rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 10'), 'hello', 'hello'],
     expected: isForwarded,
     heard: 'hellohello',
   },
   {
     name: 'a body that looks like a request',
     rule: '9112 6.3',
-    sent: `${head('POST /probe HTTP/1.1', host, `Content-Length: ${inner.length}`)}${inner}`,
+    sent: `${rawHttpHead('POST /probe HTTP/1.1', probeHostLine, `Content-Length: ${inner.length}`)}${inner}`,
     expected: isForwarded,
     heard: inner,
   },
@@ -67,15 +71,15 @@ export const framingCases: readonly Case[] = [
     'length beyond 64 bits': length('9'.repeat(20)),
     'length 005': length('005'),
     'length 010, which some take for 8': `${length('010')}hello`,
-    'length 00': head('POST /probe HTTP/1.1', host, 'Content-Length: 00'),
-    'two lengths': post('Content-Length: 5', 'Content-Length: 10'),
-    'the same length twice': post('Content-Length: 5', 'Content-Length: 5'),
-    'space behind the name of a second length': post('Content-Length: 5', 'Content-Length : 3'),
-    'tab in the name of a second length': post('Content-Length: 5', 'Content\tLength: 3'),
+    'length 00': rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 00'),
+    'two lengths': rawPostRequest('Content-Length: 5', 'Content-Length: 10'),
+    'the same length twice': rawPostRequest('Content-Length: 5', 'Content-Length: 5'),
+    'space behind the name of a second length': rawPostRequest('Content-Length: 5', 'Content-Length : 3'),
+    'tab in the name of a second length': rawPostRequest('Content-Length: 5', 'Content\tLength: 3'),
   }),
   ...casesWithRule('9112 6.3', refused, {
     'length and chunks': both('chunked'),
-    'length and chunks in other letters': post('content-LengtH: 5', 'TransFer-Encoding: Chunked'),
+    'length and chunks in other letters': rawPostRequest('content-LengtH: 5', 'TransFer-Encoding: Chunked'),
     'length and chunks behind white space': both(' \tchunked '),
     'length and a coding that is no name': both('xchunked'),
     'length and identity': both('identity'),
@@ -84,7 +88,7 @@ export const framingCases: readonly Case[] = [
     'length and FF before the coding': both('\x0cchunked'),
     'length and NUL behind the coding': both('chunked\0'),
     'length and a folded coding': both('\r\n chunked'),
-    'length and space before the colon of a coding': post(
+    'length and space before the colon of a coding': rawPostRequest(
       'Transfer-Encoding : chunked',
       'Content-Length: 5',
     ),
@@ -105,24 +109,28 @@ export const framingCases: readonly Case[] = [
     'chunked, then another coding': coding('chunked, gzip'),
     'another coding, then chunked': coding('gzip, chunked'),
     'chunked twice': coding('chunked, chunked'),
-    'chunked in two fields': post('Transfer-Encoding: chunked', 'Transfer-Encoding: chunked'),
+    'chunked in two fields': rawPostRequest('Transfer-Encoding: chunked', 'Transfer-Encoding: chunked'),
     'comma before chunked': coding(', chunked'),
     'comma behind chunked': coding('chunked,'),
     'chunked with a parameter': coding('chunked;a=b'),
     'tab behind chunked': coding('chunked\t'),
-    'chunked in HTTP/1.0': `${head('POST /probe HTTP/1.0', host, 'Transfer-Encoding: chunked')}0\r\n\r\n`,
+    'chunked in HTTP/1.0': `${chunkedHttp10Head}0\r\n\r\n`,
   }),
   {
     name: 'names with _ for -, which are dropped',
     rule: '3875 4.1.18',
-    sent: post('Content-Length: 5', 'Content_Length: 3', 'Transfer_Encoding: chunked'),
+    sent: rawPostRequest('Content-Length: 5', 'Content_Length: 3', 'Transfer_Encoding: chunked'),
     expected: isForwarded,
     heard: 'hello',
   },
   ...casesWithRule('9110 15.5.14', refusedWith(413), {
-    'a length of a gigabyte': head('POST /probe HTTP/1.1', host, 'Content-Length: 999999999'),
+    'a length of a gigabyte': rawHttpHead(
+      'POST /probe HTTP/1.1',
+      probeHostLine,
+      'Content-Length: 999999999',
+    ),
   }),
   ...casesWithRule('9112 9.3.2', isForwardedThenClosed, {
-    'a byte behind a request': `${head('POST /probe HTTP/1.1', host, 'Content-Length: 0')}X ${get()}`,
+    'a byte behind a request': `${emptyPost}X ${get()}`,
   }),
 ];

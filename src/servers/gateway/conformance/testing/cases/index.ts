@@ -1,14 +1,14 @@
-import type { Case } from '../case.ts';
+import type { ConformanceCase } from '../case.ts';
 import { chunkCases } from './chunks.ts';
 import { fieldCases } from './field.ts';
 import { framingCases } from './framing.ts';
-import { lineCases } from './line.ts';
-import { meaningCases } from './meaning.ts';
+import { requestLineCases } from './line.ts';
+import { semanticsCases } from './meaning.ts';
 
-export const cases: readonly Case[] = [
-  ...lineCases,
+export const conformanceCases: readonly ConformanceCase[] = [
+  ...requestLineCases,
   ...fieldCases,
   ...framingCases,
   ...chunkCases,
-  ...meaningCases,
+  ...semanticsCases,
 ];

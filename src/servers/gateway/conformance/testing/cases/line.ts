@@ -1,16 +1,16 @@
 import {
-  type Case,
+  type ConformanceCase,
   casesWithRule,
   get,
-  head,
-  host,
   isForwarded,
   isForwardedThenClosed,
+  probeHostLine,
+  rawHttpHead,
   refused,
   refusedWith,
 } from '../case.ts';
 
-const line = (text: string): string => head(text, host);
+const line = (text: string): string => rawHttpHead(text, probeHostLine);
 
 /** The server must wait for the rest of a request, wherever it is split. */
 const cuts = [
@@ -31,7 +31,7 @@ const cuts = [
   '\r',
 ];
 
-export const lineCases: readonly Case[] = [
+export const requestLineCases: readonly ConformanceCase[] = [
   ...casesWithRule('9112 2.1', isForwarded, {
     'as plain as it gets': get(),
     'in sixteen parts': [...cuts, '\n'],
@@ -39,9 +39,9 @@ export const lineCases: readonly Case[] = [
     'behind two empty lines': `\r\n\r\n${get()}`,
   }),
   ...casesWithRule('9112 2.2', refused, {
-    'line ended by LF': `GET /probe HTTP/1.1\n${host}\r\n\r\n`,
-    'line ended by CR': `GET /probe HTTP/1.1\r${host}\r\n\r\n`,
-    'white space before the first field': `GET /probe HTTP/1.1\r\n \r\n${host}\r\n\r\n`,
+    'line ended by LF': `GET /probe HTTP/1.1\n${probeHostLine}\r\n\r\n`,
+    'line ended by CR': `GET /probe HTTP/1.1\r${probeHostLine}\r\n\r\n`,
+    'white space before the first field': `GET /probe HTTP/1.1\r\n \r\n${probeHostLine}\r\n\r\n`,
     'white space instead of a line': ' \r\n\r\n',
     'behind an empty line of LF': `\n${get()}`,
     'text before the method': `Some text${get()}`,
@@ -108,11 +108,11 @@ export const lineCases: readonly Case[] = [
   ...casesWithRule('9110 2.5', isForwarded, { 'HTTP/1.2, read as 1.1': line('GET /probe HTTP/1.2') }),
   ...casesWithRule('9112 9.3', isForwardedThenClosed, {
     'HTTP/1.0': line('GET /probe HTTP/1.0'),
-    'HTTP/1.0 without Host': head('GET /probe HTTP/1.0'),
+    'HTTP/1.0 without Host': rawHttpHead('GET /probe HTTP/1.0'),
     'Connection: close': get('Connection: close'),
     'Connection: close, then keep-alive': get('Connection: close', 'Connection: keep-alive'),
   }),
   ...casesWithRule('9112 9.3', isForwarded, {
-    'HTTP/1.0, kept alive': head('GET /probe HTTP/1.0', host, 'Connection: keep-alive'),
+    'HTTP/1.0, kept alive': rawHttpHead('GET /probe HTTP/1.0', probeHostLine, 'Connection: keep-alive'),
   }),
 ];

@@ -1,0 +1,16 @@
+import type { AssertionFailure } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
+import type { StartOptions } from './running.ts';
+
+/** Logs a failed assertion and passes it to `onBug`. Without that, it is thrown as an uncaught error. */
+export function reportBug(error: AssertionFailure, log: Logger, onBug: StartOptions['onBug']): void {
+  log.fatal({ error });
+  if (onBug !== undefined) {
+    onBug(error);
+    return;
+  }
+
+  setImmediate(() => {
+    throw error;
+  });
+}
