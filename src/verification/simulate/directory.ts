@@ -55,7 +55,7 @@ export class SimulatedDiscovery implements Discovery {
       address,
       instance: id,
       metadata,
-    } = await startService(definition, options).catch((error: unknown) => {
+    } = await startService(own.universe.adaptService(definition), options).catch((error: unknown) => {
       own.options.onOutput?.(describeError(error));
       return process.exit(1);
     });

@@ -21,6 +21,10 @@ export const limits = {
    * The minimum time by which the clocks jump to run a schedule, so that a cleanup job finds expired rows.
    */
   scheduleSkipMs: 50 * 60_000,
+  /** In exploration, the next job begins after this long, in case the current one is waiting for it. */
+  jobTurnMsMax: 200,
+  /** An application's timer that is longer than this expires only when the explorer makes it. */
+  longTimerMs: 12_000,
   /** How long a generated call waits for the first item of a stream. */
   streamWaitMs: 200,
   /** The part of a time budget that exploration may use. */

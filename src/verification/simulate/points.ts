@@ -50,21 +50,34 @@ export function tableNamesInSql(sql: string): string[] {
 
 const platformFolder = new URL('../../', import.meta.url).pathname;
 const framesMax = 60;
+const timerFramesMax = 14;
+
+function stackFrames(countMax: number): string[] {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = countMax;
+  const { stack = '' } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return stack.split('\n');
+}
+
+function applicationSiteOf(frame: string): string | undefined {
+  const isPlatform = frame.includes(platformFolder) && !frame.includes('/testing/fixtures/');
+  if (isPlatform || /node_modules|node:/.test(frame)) return undefined;
+  return /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1];
+}
+
+/** Returns the line that is calling `setTimeout` or `setInterval`, if it is the application's own. */
+export function timerCallSite(): string | undefined {
+  const frames = stackFrames(timerFramesMax);
+  const index = frames.findLastIndex((frame) => /set(Timeout|Interval) \(node:timers/.test(frame));
+  return index < 0 ? undefined : applicationSiteOf(frames[index + 1] ?? '');
+}
 
 /**
  * Returns the innermost file and line of the application on the current stack, including awaiting callers.
  */
 export function applicationCallSite(): string | undefined {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = framesMax;
-  const { stack = '' } = new Error();
-  Error.stackTraceLimit = stackTraceLimit;
-
-  const [inner, ...outer] = stack.split('\n').flatMap((frame) => {
-    const isPlatform = frame.includes(platformFolder) && !frame.includes('/testing/fixtures/');
-    if (isPlatform || /node_modules|node:/.test(frame)) return [];
-    return /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1] ?? [];
-  });
+  const [inner, ...outer] = stackFrames(framesMax).flatMap((frame) => applicationSiteOf(frame) ?? []);
   // Also name the caller in another file, because the innermost line may be in a function that all queries
   // share.
   const caller = outer.find((site) => site.split(':')[0] !== inner?.split(':')[0]);

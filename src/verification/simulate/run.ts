@@ -1,4 +1,5 @@
 import { mkdirSync, rmSync } from 'node:fs';
+import type { ServiceDefinition } from '../../application/service/index.ts';
 import {
   describeError,
   HoldfastError,
@@ -13,11 +14,13 @@ import {
   type VirtualCluster,
   type VirtualProcess,
 } from '../virtual-node/index.ts';
+import { ApplicationTimers } from './application-timers.ts';
 import type { CallReply, SimulatedCall } from './calls/call.ts';
 import { connectClient } from './client.ts';
 import { SimulatedDatabases } from './databases.ts';
 import { SimulatedDiscovery } from './directory.ts';
 import { ExternalServer } from './externals.ts';
+import { JobSequencer } from './jobs.ts';
 import { limits } from './limits.ts';
 import { CallOutcomeCounter } from './outcomes.ts';
 import { ServerUnusableError } from './postgres/errors.ts';
@@ -57,6 +60,8 @@ export class SimulationRun {
   readonly externals = new Map<string, ExternalServer>();
   readonly stores: TableStore[] = [];
   readonly background: BackgroundWork[] = [];
+  readonly jobs: JobSequencer;
+  readonly applicationTimers = new ApplicationTimers((process) => this.serviceOf(process));
   /** The services that have an `authenticate` of their own. `findAuthenticators` fills it. */
   readonly selfAuthenticating = new Set<string>();
   lastCall: SimulatedCall | undefined;
@@ -72,12 +77,24 @@ export class SimulationRun {
     this.plan = plan;
     this.#servers = servers;
     this.databases = new SimulatedDatabases(world);
+    this.jobs = new JobSequencer(world);
     this.client = world.universe.spawn({ name: 'client', env: { ...process.env } });
     runs.set(world.universe, this);
   }
 
   get simulated(): Simulated {
     return must(this.#simulated, 'a started run');
+  }
+
+  /** Puts the jobs and the application's timers under the explorer's control. Call it before `start`. */
+  controlBackgroundWork(): void {
+    const { world } = this;
+    world.universe.adaptService = <Definition>(definition: Definition) =>
+      this.jobs.control(definition as ServiceDefinition) as Definition;
+    world.universe.onTimeout = (timeout) => {
+      const isService = this.plan.programs.some(({ instance }) => instance === timeout.process.name);
+      if (isService) this.applicationTimers.watch(timeout);
+    };
   }
 
   /** Starts the system and runs the setup, without faults. The run must be closed even if this rejects. */
@@ -98,6 +115,7 @@ export class SimulationRun {
       () => this.#start(served),
       limits.startMsMax,
     );
+    this.applicationTimers.isStarting = false;
     const given = setup && (await this.inClient('The setup', () => setup(simulated)));
     this.#simulated = { ...simulated, given };
     world.story.splice(0, Number.POSITIVE_INFINITY, ...world.story.filter(({ type }) => type === 'note'));

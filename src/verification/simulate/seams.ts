@@ -47,6 +47,7 @@ export function patchPlatform(patches: PatchSet): void {
   );
   patches.replace(globalThis, 'fetch', (process, fetch) => (input, init) => {
     const run = simulationRunOf(process);
+    run?.jobs.noteRequest(process);
     if (run?.client !== process) return fetch(input, init);
     if (run.onFetch === undefined)
       return whenAdmitted(process, () => recordFetch(run.outcomes, fetch, input, init));

@@ -217,6 +217,7 @@ export class Simulation {
 
   async #startForExploration(seed: number): Promise<SimulationRun> {
     const run = this.#newRun(new RunFaultsAndLog(seed, []));
+    run.controlBackgroundWork();
     try {
       await run.start(this.#given);
       await run.inClient('The preparation', () => run.findAuthenticators().then(() => run.openStores()));

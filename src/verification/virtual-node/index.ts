@@ -19,4 +19,4 @@ export type {
 export type { PatchSet } from './patch.ts';
 export { currentProcess, type Environment, runInThread, VirtualProcess } from './process.ts';
 export type { VirtualTimeScheduler } from './scheduler.ts';
-export { VirtualCluster } from './universe.ts';
+export { VirtualCluster, type VirtualTimeout } from './universe.ts';

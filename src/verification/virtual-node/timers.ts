@@ -75,19 +75,29 @@ export function adoptTimeout(resource: object, thread: VirtualThread): void {
 
   const inContext = captureContext();
   let armings = 0;
+  let isArmed = false;
+  const isPending = (): boolean => isArmed && timeout[arm] === own && Boolean(timeout._onTimeout);
+  const fire = (arming: number): void => {
+    if (arming !== armings || !isPending()) return;
+    isArmed = false;
+    if (timeout._repeat !== null) own();
+    inContext(() => timeout._onTimeout(...(timeout._timerArgs ?? [])));
+  };
   const own = (): void => {
     const arming = ++armings;
-    const isLive = (): boolean => arming === armings && timeout[arm] === own && Boolean(timeout._onTimeout);
-    const fire = (): void => {
-      if (!isLive()) return;
-      if (timeout._repeat !== null) own();
-      inContext(() => timeout._onTimeout(...(timeout._timerArgs ?? [])));
-    };
-    process.after(delayMs, fire, thread);
+    isArmed = true;
+    process.after(delayMs, () => fire(arming), thread);
   };
 
   timeout[arm] = own;
   own();
+  process.universe.onTimeout?.({
+    process,
+    delayMs,
+    isRepeating: timeout._repeat !== null,
+    isPending,
+    expire: () => process.after(0, () => fire(armings), thread),
+  });
 }
 
 export function adoptImmediate(resource: object, thread: VirtualThread): void {

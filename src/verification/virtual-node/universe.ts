@@ -4,6 +4,16 @@ import { type DecideDelivery, VirtualNetwork } from './network.ts';
 import { type ProcessOptions, VirtualProcess } from './process.ts';
 import { VirtualTimeScheduler } from './scheduler.ts';
 
+/** A timeout or an interval of a simulated process. */
+export interface VirtualTimeout {
+  readonly process: VirtualProcess;
+  readonly delayMs: number;
+  readonly isRepeating: boolean;
+  isPending(): boolean;
+  /** Runs the callback now, instead of when it is next due. */
+  expire(): void;
+}
+
 /** The processes of one run, and the time and the network that they share. */
 export class VirtualCluster {
   readonly seed: number;
@@ -18,6 +28,10 @@ export class VirtualCluster {
   isClosed = false;
   /** Returns the application's line on the current stack, if it is wanted. */
   siteOnStack: () => string | undefined = () => undefined;
+  /** Returns what the current process starts in place of this definition of a service. */
+  adaptService: <Definition>(definition: Definition) => Definition = (definition) => definition;
+  /** Sees each timeout and interval while it is created. */
+  onTimeout: ((timeout: VirtualTimeout) => void) | undefined;
   readonly #processes: VirtualProcess[] = [];
 
   constructor(seed: number, carry: DecideDelivery) {

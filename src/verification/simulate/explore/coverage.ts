@@ -1,4 +1,9 @@
-import { type CallableOperation, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
+import {
+  type CallableOperation,
+  type CallReply,
+  replyOutcomeOf,
+  type SimulatedCall,
+} from '../calls/call.ts';
 import { addOutcomeCounts, type OutcomeCounts } from '../outcomes.ts';
 import type { UnreachedOperation } from '../report/finding.ts';
 import { type CandidateCall, tablesAtFaultPoints } from './candidate.ts';
@@ -26,6 +31,7 @@ export class ExplorationCoverage {
   discoveries = 0;
   readonly #visits = new Map<string, number>();
   readonly #tables = new Map<string, Set<string>>();
+  readonly #jobTables = new Map<string, Set<string>>();
   readonly #statuses = new Map<string, number>();
 
   /** Counts a use of `key`, and returns whether it has been used at most `timesMax` times. */
@@ -55,16 +61,26 @@ export class ExplorationCoverage {
     return this.#tables.get(operation) ?? new Set();
   }
 
+  /** The tables that the jobs of any call of the operation have used. */
+  jobTablesOf(operation: string): ReadonlySet<string> {
+    return this.#jobTables.get(operation) ?? new Set();
+  }
+
   noteCall({ call, alone }: CandidateCall): void {
     const { name, isTimer } = call.operation;
     this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAtFaultPoints(alone.points)]));
+    const inJobs = tablesAtFaultPoints(alone.points.filter(({ job }) => job !== undefined));
+    this.#jobTables.set(name, new Set([...this.jobTablesOf(name), ...inJobs]));
+
     const onlyWaited = !isTimer && alone.points.length === 0 && alone.durationMs > limits.slowCallMs;
     if (alone.unfinished.length > 0 || onlyWaited)
       this.slowCounts.set(name, (this.slowCounts.get(name) ?? 0) + 1);
-    for (const reply of isTimer ? [] : alone.replies) {
-      addOutcomeCounts(this.outcomes, { [name]: { [replyOutcomeOf(reply)]: 1 } });
-      this.#statuses.set(`${name} ${replyOutcomeOf(reply)}`, reply.status);
-    }
+    for (const reply of isTimer ? [] : alone.replies) this.noteReply(call, reply);
+  }
+
+  noteReply({ operation: { name } }: SimulatedCall, reply: CallReply): void {
+    addOutcomeCounts(this.outcomes, { [name]: { [replyOutcomeOf(reply)]: 1 } });
+    this.#statuses.set(`${name} ${replyOutcomeOf(reply)}`, reply.status);
   }
 
   notePair(held: SimulatedCall, other: SimulatedCall): void {

@@ -2,7 +2,7 @@ import { describeCall, describeReply, shortenIds } from '../report/describe.ts';
 import { type FindingEvidence, findingId, type ResultLine } from '../report/finding.ts';
 import type { CheckViolation } from './checks/check.ts';
 import { formatChangeLine } from './comparison.ts';
-import { multisetDifference, type TrialObservation } from './observation.ts';
+import type { TrialObservation } from './observation.ts';
 import type { State } from './state.ts';
 
 const linesMax = 30;
@@ -22,18 +22,34 @@ export function violationEvidenceOf(
     ...(check === 'crash' ? observation.timers.map((timer) => `due later: ${timer}`) : []),
   ];
 
+  // A path with a generated id is masked for the comparison, but the reader needs to see it.
+  const withRequests = (lines: readonly string[], { outside }: TrialObservation): string[] => {
+    const shown = new Set(lines.map((line) => /request="([^"]*)"/.exec(line)?.[1]));
+    const masked = outside.filter(({ request }) => !shown.has(request));
+    return lines.map((line) => {
+      const index = masked.findIndex(({ host }) => line.startsWith(`> ${host}  request=*`));
+      const [effect] = index < 0 ? [] : masked.splice(index, 1);
+      return effect ? line.replace('request=*', () => `request="${effect.request}"`) : line;
+    });
+  };
+
   const linesOf = (observation: TrialObservation, other: TrialObservation): ResultLine[] => {
     const changes = changesOf(observation);
-    const differing = multisetDifference(changes, changesOf(other));
-    const common = multisetDifference(changes, differing);
+    const shown = withRequests(changes, observation);
+    const unmatched = Map.groupBy(changesOf(other), String);
+    const isDiffering = changes.map((line) => unmatched.get(line)?.pop() === undefined);
     const responses = aliases.toActual(observation.replies).map(describeReply);
     const lines = [
       {
         text: `responses: ${responses.join(', then ') || 'none'}`,
         differs: false,
       },
-      ...common.slice(0, linesMax).map((text) => ({ text, differs: false })),
-      ...differing.slice(0, linesMax).map((text) => ({ text, differs: true })),
+      ...[false, true].flatMap((differs) =>
+        shown
+          .filter((_, index) => isDiffering[index] === differs)
+          .slice(0, linesMax)
+          .map((text) => ({ text, differs })),
+      ),
       ...(changes.length === 0 ? [{ text: 'no row changed', differs: false }] : []),
     ];
     return lines.map((line) => ({

@@ -1,5 +1,6 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import type { FaultKind } from '../world.ts';
+import { BackgroundCheckSelector } from './background.ts';
 import type { ExplorationBudget } from './budget.ts';
 import {
   type CandidateCall,
@@ -32,12 +33,13 @@ import {
   rowOwnershipCheck,
 } from './checks/undisturbed.ts';
 import { deliversWebhookEvent, webhookDuplicateCheck, webhookOrderCheck } from './checks/webhooks.ts';
+import { keyFieldsOf, mayConflict } from './conflicts.ts';
 import type { ExplorationCoverage } from './coverage.ts';
 import type { FindingCollector } from './findings.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
 import type { State } from './state.ts';
-import { passesDeadline } from './timers.ts';
+import { isApplicationTimer, passesDeadline } from './timers.ts';
 
 const kindOf = {
   crash: 'crash',
@@ -46,10 +48,6 @@ const kindOf = {
   lost: 'external',
   500: 'external',
 } as const;
-
-/** Returns those fields shared by two calls that identify a row or a user. */
-const keyFieldsOf = (overlap: string): string[] =>
-  overlap.split(/,| /).filter((field) => /(id|code|slug|key|sku|caller)$/i.test(field));
 
 const selfReport = /health|metrics|stats|uptime|version|ping/i;
 
@@ -104,6 +102,7 @@ export class CheckSelector {
   /** Tests each call that writes: with injected faults, and in a race with each of the other calls. */
   async examine(candidates: readonly CandidateCall[], scheduleCount: number): Promise<void> {
     const coverage = this.#coverage;
+    const background = new BackgroundCheckSelector(this.#parts, (...calls) => this.#stateFor(...calls));
     const isUsable = ({ behaviour }: CandidateCall): boolean => !coverage.unrepeatable.has(behaviour);
     const writers = candidates.filter((each) => each.isWriter && isUsable(each));
     const unseen = writers.filter(({ behaviour }) => coverage.isNew(`faults ${behaviour}`));
@@ -112,6 +111,8 @@ export class CheckSelector {
       this.#parts.budget.spendOn(call.operation.name, checks);
 
     for (const candidate of unseen) await spendOn(candidate, () => this.#stall(candidate));
+    for (const timer of unseen.filter(({ call }) => isApplicationTimer(call)))
+      await background.raceInstances(timer);
     await this.#compareCachedReads(candidates.filter(isUsable));
 
     for (const writer of writers) {
@@ -124,7 +125,12 @@ export class CheckSelector {
     }
 
     // Faults are injected only once for each behaviour, so they are exempt from the operation's budget.
-    for (const candidate of unseen) await this.#interrupt(candidate);
+    // No fault is injected into an application's timer, because no trial shows which later expiry recovers.
+    for (const candidate of unseen.filter(({ call }) => !isApplicationTimer(call)))
+      await this.#interrupt(candidate);
+
+    const previous = this.#restored.history.at(-1);
+    if (previous !== undefined) await background.overtakeJobs(previous, candidates.filter(isUsable));
   }
 
   #stateFor(...calls: SimulatedCall[]): State {
@@ -382,17 +388,4 @@ export class CheckSelector {
     if (name === second.operation.name && this.#allows('clock'))
       await this.#run(clockErrorCheck(first, second), first, second);
   }
-}
-
-/** Whether one of the calls writes a table that the other uses. */
-function mayConflict(first: CandidateCall, second: CandidateCall): boolean {
-  const { isTimer, method } = second.call.operation;
-  if ((first.call.operation.isTimer && isTimer) || passesDeadline(second.call)) return false;
-  if (!second.isWriter && (method === 'GET' || describeCallOverlap(first.call, second.call) === ''))
-    return false;
-
-  return (
-    writesAnyTable(first, tablesAtFaultPoints(second.alone.points)) ||
-    writesAnyTable(second, tablesAtFaultPoints(first.alone.points))
-  );
 }

@@ -1,7 +1,12 @@
 import { describeError, HoldfastError, must, Prng } from '../../../foundation/std/index.ts';
 import type { CallableOperation, CallSource, ExecutedCall, SimulatedCall } from '../calls/call.ts';
 import { describeCall } from '../report/describe.ts';
-import { type FindingEvidence, findingId, type RawExploration } from '../report/finding.ts';
+import {
+  type ExplorationStopReason,
+  type FindingEvidence,
+  findingId,
+  type RawExploration,
+} from '../report/finding.ts';
 import { endsSimulation, type SimulationRun } from '../run.ts';
 import type { FaultKind } from '../world.ts';
 import { ExplorationBudget } from './budget.ts';
@@ -77,6 +82,7 @@ export class StateExplorer {
       points: coverage.points.size,
       trials: this.#sessions.trials,
       isComplete,
+      stopReason: isComplete ? undefined : this.#stopReason(),
       notes: this.#notes(),
     };
   }
@@ -86,7 +92,13 @@ export class StateExplorer {
     const unrepeatable = [...new Set(this.#coverage.unrepeatable.values())];
     const exhausted = [...this.#budget.exhausted].join(', ');
 
+    const isThorough = !this.#options.source.isScript && !this.#isOver();
+    const unused = isThorough ? this.#sessions.unused : [];
+
     return [
+      ...unused.map(
+        (name) => `Exploration never used ${name}. Create what leads to it in the scenario's setup.`,
+      ),
       ...periodic.map((name) => `${name} changes without any call, so it was not compared.`),
       ...unrepeatable.map(
         (name) => `Some calls of ${name} differ between undisturbed runs, so they were not disturbed.`,
@@ -94,6 +106,12 @@ export class StateExplorer {
       ...this.#findings.unconfirmed.map((id) => `A suspected ${id} did not repeat from a fresh start.`),
       ...(exhausted ? [`The budget left out some checks of ${exhausted}. Another seed tries others.`] : []),
     ];
+  }
+
+  #stopReason(): ExplorationStopReason {
+    const { until = '' } = this.#options;
+    if (this.#isCutShort || this.#findings.confirmed.has(until)) return 'finding';
+    return this.#budget.isSpent ? 'work' : 'time';
   }
 
   #isOver(): boolean {

@@ -57,6 +57,10 @@ export const limits = {
   /** A read or a sign-in whose tables the last step has not changed is tried at one step in this many. */
   unaffectedCallPeriod: 4,
   pointsPerCallMax: 40,
+  /** At how many of their points the jobs of a call are held while the next call runs. */
+  pointsPerJobMax: 10,
+  /** How many calls of one kind are tried while the jobs of one operation are pending. */
+  followUpSamples: 2,
   /** How often trials without faults are repeated before a difference from them counts as a violation. */
   studyRuns: 8,
   /** How often one unconfirmed violation is investigated. */
@@ -99,6 +103,8 @@ export const limits = {
   serialLeadMs: 20_000,
   /** The explorer does not advance the clock to a deadline that is further ahead than this. */
   deadlineMsMax: 400 * 24 * 3_600_000,
+  /** Where the application has timers, the clock is also moved to this long before a deadline. */
+  deadlineLeadMs: 3_600_000,
   clockErrorMs: 5_000,
   /** The successive waits that let leases and caches expire, and cleanup jobs run. */
   patienceMs: [0, 35_000, 50 * 60_000],

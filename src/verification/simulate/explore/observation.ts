@@ -11,6 +11,12 @@ export interface VisitedFaultPoint extends FaultPoint {
   readonly label: string;
   readonly visit: number;
   readonly service: string;
+  /** The job whose handler passed the point, such as `the job mail of orders`. */
+  readonly job: string | undefined;
+  /** How many calls the trial had sent by then. */
+  readonly callCount: number;
+  /** Whether other work was being held at the time. */
+  readonly isDuringHold: boolean;
 }
 
 /** A request that an outside API has carried out. */

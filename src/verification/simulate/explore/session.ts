@@ -46,7 +46,7 @@ export class ExplorationSession {
   }
 
   /** The names of the deadlines in the rows after the history that are still ahead. */
-  readonly deadlines = (): string[] => [...deadlinesByColumn(this.#tables).keys()];
+  readonly deadlines = (): string[] => [...deadlinesByColumn(this.run, this.#tables).keys()];
 
   async begin(recorded: InitialState | undefined): Promise<InitialState> {
     await this.#play((trial) => trial.settle(), false);

@@ -23,6 +23,8 @@ export class ExplorationSessionProvider {
   /** The trials that have waited for something to expire. */
   longTrials = 0;
   readonly timing = new TimerWriteTracker();
+  /** Whether each job and stand-in has been used in a session that has been closed. */
+  readonly #usage = new Map<string, boolean>();
   readonly #start: (seed: number) => Promise<SimulationRun>;
   readonly #seed: number;
   #initial: InitialState | undefined;
@@ -46,6 +48,11 @@ export class ExplorationSessionProvider {
 
     const startWork = limits.workPerStartedProcess * run.plan.programs.length;
     return this.#workOfClosed + startWork + run.world.scheduler.eventCount;
+  }
+
+  /** The jobs and stand-ins that no closed session has used. */
+  get unused(): string[] {
+    return [...this.#usage].filter(([, isUsed]) => !isUsed).map(([name]) => name);
   }
 
   async observe(
@@ -81,7 +88,7 @@ export class ExplorationSessionProvider {
       return {
         given: this.#initial?.given,
         tables,
-        timers: [...timers, ...deadlines()],
+        timers: [...timers, ...run.applicationTimers.names, ...deadlines()],
         scheduleCount: timers.length === 0 ? 0 : (await run.scheduleTimes()).length,
       };
     });
@@ -91,7 +98,16 @@ export class ExplorationSessionProvider {
     const session = this.#current;
     this.#workOfClosed = this.work;
     this.#current = undefined;
+    if (session !== undefined) this.#noteUsage(session.run);
     await session?.run.close();
+  }
+
+  #noteUsage({ jobs, externals }: SimulationRun): void {
+    const note = (name: string, isUsed: boolean): unknown =>
+      this.#usage.set(name, isUsed || this.#usage.get(name) === true);
+
+    for (const name of jobs.declared) note(name, jobs.started.has(name));
+    for (const [origin, { received }] of externals) note(`the stand-in for ${origin}`, received.length > 0);
   }
 
   async #sessionAfter(history: readonly ExecutedCall[], isFresh: boolean): Promise<ExplorationSession> {

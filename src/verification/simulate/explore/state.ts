@@ -25,6 +25,7 @@ export class State {
   readonly mode: TrialMode;
   readonly #sessions: ExplorationSessionProvider;
   readonly #serial = new Map<string, { actions: readonly SerialAction[]; observation: TrialObservation }>();
+  readonly #observed = new Map<TrialScript, TrialObservation>();
 
   constructor(
     sessions: ExplorationSessionProvider,
@@ -55,6 +56,13 @@ export class State {
 
   observe(script: TrialScript): Promise<TrialObservation> {
     return this.#sessions.observe(this.history, script, this.mode);
+  }
+
+  /** Like `observe`, but the result is remembered. */
+  async observeOnce(script: TrialScript): Promise<TrialObservation> {
+    const observation = this.#observed.get(script) ?? (await this.observe(script));
+    this.#observed.set(script, observation);
+    return observation;
   }
 
   /** Runs calls one at a time, undisturbed. The result is remembered. */

@@ -1,13 +1,17 @@
 // Pseudo-calls that let time pass, so that timers and deadlines are explored like any call.
+import type { VirtualTimeout } from '../../virtual-node/index.ts';
+import { isApplicationTimerName } from '../application-timers.ts';
 import type { CallableOperation, SimulatedCall } from '../calls/call.ts';
 import { splitIntoSingularWords } from '../calls/values.ts';
+import { limits as runLimits } from '../limits.ts';
 import type { SimulationRun } from '../run.ts';
 import { clockTimerName } from '../tables/platform-work.ts';
 import type { RowsByTable } from '../tables/store.ts';
 import { parseTimestamp } from './comparison.ts';
 import { limits } from './limits.ts';
 
-const deadlineWord = /^(expir\w*|until|deadline|due|end|renew\w*|next)$/;
+const deadlineWord =
+  /^(expir\w*|until|deadline|due|end|renew\w*|next|schedul\w*|remind\w*|send|publish|run)$/;
 /**
  * Matches session tables. Their deadlines are not explored, because an expired session only signs its user
  * out.
@@ -32,15 +36,52 @@ function pseudoCall(
 
 /** Makes the work of this name due, or passes the deadlines of this name. */
 export function timerCall(name: string): SimulatedCall {
+  if (isApplicationTimerName(name)) return applicationTimerCall(name);
   const isDeadline = name.startsWith(deadlinePrefix);
 
   return pseudoCall(name, isDeadline || name === clockTimerName, async (run) => {
     run.world.tell({ type: 'note', from: run.client.name, text: `${name} becomes due` });
-    if (isDeadline) skipTo(run, deadlinesByColumn(await run.snapshot()).get(name) ?? 0);
+    if (isDeadline) skipTo(run, deadlinesByColumn(run, await run.snapshot()).get(name) ?? 0);
     await run.fire(name);
     await run.client.sleep(limits.stallMs);
   });
 }
+
+/** Returns the pending timeouts of an application's timer in the instance of this number, from 0. */
+export function pendingTimeoutsOf(run: SimulationRun, name: string, instance: number): VirtualTimeout[] {
+  return run.applicationTimers.pending(name, (service) => {
+    const process = run.instanceOf(service, instance);
+    const exists = instance === 0 || process !== run.instanceOf(service, 0);
+    return exists ? process : undefined;
+  });
+}
+
+/** Moves the clocks, and lets a timer of the application expire in the first instance. */
+function applicationTimerCall(name: string): SimulatedCall {
+  return pseudoCall(name, true, async (run) => {
+    const delaysMs = pendingTimeoutsOf(run, name, 0).map(({ delayMs }) => delayMs);
+    run.simulated.skip(Math.max(runLimits.scheduleSkipMs, ...delaysMs));
+    await expireTimer(run, name, 0);
+  });
+}
+
+/** Returns the call that lets the same timer expire in the second instance, without moving the clocks. */
+export function secondInstanceTimerCall({ operation: { name } }: SimulatedCall): SimulatedCall {
+  return pseudoCall(`${name} in a second instance`, true, (run) => expireTimer(run, name, 1));
+}
+
+async function expireTimer(run: SimulationRun, name: string, instance: number): Promise<void> {
+  run.world.tell({
+    type: 'note',
+    from: run.client.name,
+    text: `${name} expires in instance ${instance + 1}`,
+  });
+  for (const timeout of pendingTimeoutsOf(run, name, instance)) timeout.expire();
+  await run.client.sleep(limits.stallMs);
+}
+
+export const isApplicationTimer = ({ operation }: SimulatedCall): boolean =>
+  operation.isTimer === true && isApplicationTimerName(operation.name);
 
 export const passesDeadline = ({ operation }: SimulatedCall): boolean =>
   operation.name.startsWith(deadlinePrefix);
@@ -49,7 +90,7 @@ export const passesDeadline = ({ operation }: SimulatedCall): boolean =>
  * Returns the latest time in each column of deadlines, such as `expires_at`, if it is still ahead. The keys
  * are names for `timerCall`. Runs in a simulated process.
  */
-export function deadlinesByColumn(tables: RowsByTable): Map<string, number> {
+export function deadlinesByColumn(run: SimulationRun, tables: RowsByTable): Map<string, number> {
   const deadlines = new Map<string, number>();
   const soonMs = Date.now() + limits.stallMs;
 
@@ -62,7 +103,14 @@ export function deadlinesByColumn(tables: RowsByTable): Map<string, number> {
     )) {
       const latestMs = rows.reduce((max, row) => Math.max(max, parseTimestamp(row[column]) ?? 0), 0);
       const isWithinReach = latestMs > soonMs && latestMs < soonMs + limits.deadlineMsMax;
-      if (isWithinReach) deadlines.set(`${deadlinePrefix}${table}.${column}`, latestMs);
+      if (!isWithinReach) continue;
+      const name = `${deadlinePrefix}${table}.${column}`;
+      deadlines.set(name, latestMs);
+
+      // A timer that sends reminders acts only shortly before the deadline.
+      const earlierMs = latestMs - limits.deadlineLeadMs;
+      const hasTimers = run.applicationTimers.names.length > 0;
+      if (hasTimers && earlierMs > soonMs) deadlines.set(`${name}, less an hour,`, earlierMs);
     }
   }
   return deadlines;

@@ -5,6 +5,7 @@ import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '
 import type { SimulationRun } from '../run.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
+import { pendingTimeoutsOf } from './timers.ts';
 
 /** The fault to inject at a point. The paused work continues when the promise resolves. */
 export type FaultInjector = (
@@ -71,7 +72,10 @@ export class ExplorationTrial {
   async wait(delayMs: number): Promise<void> {
     if (delayMs === 0) return;
     const isLong = delayMs > limits.sessionMsMax;
-    if (isLong) this.run.simulated.skip(delayMs);
+    if (isLong) {
+      this.run.simulated.skip(delayMs);
+      await this.#expireApplicationTimers();
+    }
     await this.sleep(isLong ? limits.carefulQuietMs : delayMs);
     await this.settle();
   }
@@ -99,6 +103,17 @@ export class ExplorationTrial {
     this.#isIdle = false;
   }
 
+  /** Lets the application's own cleanup run, in one instance after the other. */
+  async #expireApplicationTimers(): Promise<void> {
+    const { run } = this;
+    for (const name of run.applicationTimers.names) {
+      for (const instance of [0, 1]) {
+        for (const timeout of pendingTimeoutsOf(run, name, instance)) timeout.expire();
+        await this.sleep(limits.blockedMs);
+      }
+    }
+  }
+
   #pass(process: VirtualProcess, point: FaultPoint): Promise<void> | undefined {
     if (this.#settings.isNoise(point)) return undefined;
     const { world, client } = this.run;
@@ -113,15 +128,18 @@ export class ExplorationTrial {
     const label = describeFaultPoint(point);
     const visit = (this.#visits.get(`${service} ${label}`) ?? 0) + 1;
     this.#visits.set(`${service} ${label}`, visit);
-    const passed = { ...point, service, label, visit };
+    const job = this.run.jobs.jobAt(process, point);
+    const moment = { callCount: this.replies.length, isDuringHold: this.#holding !== undefined };
+    const passed = { ...point, ...moment, service, label, visit, job };
     this.points.push(passed);
 
     const { at, disturb } = this.#planned ?? {};
     const isPlanned = at?.label === label && at.service === service && at.visit === visit;
-    if (!isPlanned) return undefined;
+    if (!isPlanned) return this.run.jobs.gateAt(point);
 
     this.#planned = undefined;
     this.struck = passed;
+    this.run.jobs.endTurn();
     client.run(() => {
       this.#holding = disturb?.(process, passed)?.then(() => {
         this.#holding = undefined;

@@ -63,6 +63,8 @@ export async function exploreWithInvariant(
   }
 
   const outcomes = undisturbed.run.outcomes.counts;
+  const isComplete = points === pointCount || kinds.length === 0;
+  const stopReason = isOutOfTime() ? 'time' : 'finding';
   return {
     evidence: [...evidence.values()],
     reached: Object.keys(outcomes).filter((name) => outcomes[name]?.ok),
@@ -71,7 +73,8 @@ export async function exploreWithInvariant(
     pairs: 0,
     points,
     trials: 1 + points * kinds.length,
-    isComplete: points === pointCount || kinds.length === 0,
+    isComplete,
+    stopReason: isComplete ? undefined : stopReason,
     notes: [],
   };
 }

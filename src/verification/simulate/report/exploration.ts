@@ -1,6 +1,8 @@
 import { mapLeaves } from '../calls/values.ts';
+import type { OutcomeCounts } from '../outcomes.ts';
 import {
   type Exploration,
+  type ExplorationStopReason,
   type Finding,
   type FindingEvidence,
   findingId,
@@ -63,7 +65,7 @@ export function publishExploration(
         severity: findingSeverityOf(each, publishing),
         reason: accept[each.id],
         log: logged.slice(-logLinesMax).map(({ from, text }) => `${from}: ${text}`),
-        remedy: remediesByCheck[each.check],
+        remedy: remedyFor(each),
         replay: publishing.replay(each.id),
       };
       return { ...finding, page: writePage(folder, each.id, findingPage(finding, story)).page };
@@ -73,6 +75,23 @@ export function publishExploration(
   const missing = expected.filter((id) => !findings.some((finding) => finding.id === id));
   const notes = missing.map((id) => `${id} ${only ? '' : 'is accepted, but '}was not found.`);
   return { ...explored, findings, notes: [...explored.notes, ...notes] };
+}
+
+function remedyFor({ check, found, allowed }: FindingEvidence): string {
+  const growthOf = (lines: readonly ResultLine[], table: string): number =>
+    lines.filter(({ text }) => text.startsWith(`+ ${table} `)).length -
+    lines.filter(({ text }) => text.startsWith(`- ${table} `)).length;
+  const tables = found.flatMap(({ text }) => /^\+ (\S+)/.exec(text)?.[1] ?? []);
+  const hasSecondInsert = tables.some(
+    (table) =>
+      growthOf(found, table) > 1 &&
+      allowed.every(({ lines }) => growthOf(lines, table) < growthOf(found, table)),
+  );
+
+  const remedy = remediesByCheck[check];
+  return check === 'race' && hasSecondInsert
+    ? `${remedy} A unique constraint also stops a second insert.`
+    : remedy;
 }
 
 function nothingReached({ isComplete }: Pick<RawExploration, 'isComplete'>): FindingEvidence {
@@ -135,15 +154,27 @@ function describeWarning({ id, check, title, log, remedy, page }: Finding): stri
   return `${warning}\n  Logged: ${cause.replace(/\p{Cc}+/gu, ' ').slice(0, causeLengthMax)}`;
 }
 
-export function explorationWarningsOf({ findings, unreached, notes, isComplete }: Exploration): string[] {
+const stopExplanations: Record<ExplorationStopReason, string> = {
+  finding: 'it had a finding to report. Fix or accept that, and run it again to look further.',
+  work: 'it used up its budget of trials and simulated events. Another --seed explores other calls.',
+  time: 'its time ran out. Raise --budget to look further.',
+};
+
+/** `seedOutcomes` are those of the random seeds that followed, which may have got further. */
+export function explorationWarningsOf(
+  { findings, unreached, notes, stopReason }: Exploration,
+  seedOutcomes: OutcomeCounts = {},
+): string[] {
   const warnings = findings.filter(({ severity }) => severity === 'warning');
   return [
-    ...unreached.map(
-      ({ operation, refusal, advice }) => `${operation} never succeeded: ${refusal}. ${advice}`,
+    ...unreached.map(({ operation, refusal, advice }) =>
+      seedOutcomes[operation]?.ok === undefined
+        ? `${operation} never succeeded: ${refusal}. ${advice}`
+        : `${operation} succeeded only in random seeds, so it was not explored: ${refusal}. ${advice}`,
     ),
     ...warnings.map(describeWarning),
     ...notes,
-    ...(isComplete ? [] : ['The exploration stopped early, so there may be more to find.']),
+    ...(stopReason ? [`The exploration stopped early, because ${stopExplanations[stopReason]}`] : []),
   ];
 }
 

@@ -5,7 +5,7 @@ import type { RunLogEvent } from '../world.ts';
 const failures = {
   race:
     'Read and write in one serializable transaction, or repeat the condition in the write and check that ' +
-    'it changed a row. A unique constraint also stops a second insert.',
+    'it changed a row.',
   crash:
     'Make the writes in one transaction before responding, and enqueue or publish in it what must follow. ' +
     "If a table may lose rows, list it in the scenario's ignore.",
@@ -100,6 +100,9 @@ export interface UnreachedOperation {
   readonly advice: string;
 }
 
+/** What ended an exploration early: a failure to report, its own budget of work, or `budgetMs`. */
+export type ExplorationStopReason = 'finding' | 'work' | 'time';
+
 /** What exploration has tried and found. */
 export interface Exploration {
   readonly findings: readonly Finding[];
@@ -115,6 +118,7 @@ export interface Exploration {
   readonly trials: number;
   /** False if a budget or a failure ended the exploration while it was still finding new behaviour. */
   readonly isComplete: boolean;
+  readonly stopReason?: ExplorationStopReason | undefined;
   /** What was left out, and why. */
   readonly notes: readonly string[];
 }

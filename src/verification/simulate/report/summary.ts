@@ -65,7 +65,9 @@ export class SeedResultTally {
       virtualMs: this.#virtualMs,
       faults: this.#faults,
       outcomes: this.#outcomes,
-      warnings: exploration ? [...explorationWarningsOf(exploration), ...warnings] : warnings,
+      warnings: exploration
+        ? [...explorationWarningsOf(exploration, this.#outcomes), ...warnings]
+        : warnings,
       traceHash,
       ...(exploration && { exploration }),
       ...(this.#replaced.size > 0 && { rollout }),

@@ -100,7 +100,8 @@ export class ThreadModuleLoader {
       // Import outside any process, so that its top-level work does not belong to its first importer.
       const loading = runInThread(undefined, () => import(moduleUrlOf(id)));
       this.#thread.process.universe.scheduler.hold(loading.catch(() => {}));
-      singletons.set(id, withOwnDispatcher(await loading));
+      const namespace = withOwnDispatcher(await loading);
+      singletons.set(id, id.startsWith(platformFolder) ? withAdaptedServices(namespace) : namespace);
     }
   }
 
@@ -166,6 +167,18 @@ export class ThreadModuleLoader {
     }
     return [...this.#scope, load, makeFunction, evaluate];
   }
+}
+
+/** Returns a module of Holdfast whose `runService`, if it has one, lets the run adapt the definition. */
+function withAdaptedServices(namespace: ModuleNamespace): ModuleNamespace {
+  const { runService } = namespace;
+  if (typeof runService !== 'function') return namespace;
+
+  const adapted = (definition: unknown, ...rest: unknown[]): unknown =>
+    runService(currentThread()?.process.universe.adaptService(definition) ?? definition, ...rest);
+  return createModuleNamespace(
+    Object.keys(namespace).map((name) => [name, () => (name === 'runService' ? adapted : namespace[name])]),
+  );
 }
 
 /** Whether a property counts as a named export. A function's `name`, `length` and `prototype` do not. */

@@ -9,7 +9,7 @@ import {
 } from '../candidate.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
-import { approachScheduleCall, passesDeadline, runScheduleCall } from '../timers.ts';
+import { approachScheduleCall, isApplicationTimer, passesDeadline, runScheduleCall } from '../timers.ts';
 import {
   type AllowedResults,
   callDisplayName,
@@ -60,7 +60,8 @@ export function batchOverlapChecks(
   scheduleCount: number,
 ): BatchCheck[] {
   const { call: held, alone } = writer;
-  const isSchedule = movesClock(other.call) && !passesDeadline(other.call);
+  const isSchedule =
+    movesClock(other.call) && !passesDeadline(other.call) && !isApplicationTimer(other.call);
   if (held.operation.isTimer || !(isSchedule || mayExport(other, writer))) return [];
 
   const commits = alone.points.filter(isApplicationCommit);

@@ -27,11 +27,13 @@ export const callDisplayName = ({ operation }: SimulatedCall): string =>
   operation.isTimer ? operation.name : `\`${operation.name}\``;
 
 /** Describes where the fault was injected, such as "after reading `vouchers` (store.ts:38)". */
-export function describeFaultLocation({ struck }: TrialObservation): string {
+export function describeFaultLocation({ struck }: TrialObservation, namesJob = true): string {
   if (struck === undefined) return '';
   const tables = struck.tables.join(', ');
   const label = `${struck.label.slice(0, -tables.length)}\`${tables}\``;
-  return struck.site === undefined ? label : `${label} (${struck.site})`;
+  const site = struck.site === undefined ? '' : ` (${struck.site})`;
+  const job = namesJob && struck.job !== undefined ? ` in ${struck.job}` : '';
+  return `${label}${site}${job}`;
 }
 
 /** The tables in which a result differs from the nearest allowed one; none if it is allowed. */

@@ -32,6 +32,8 @@ const lenient = { ignoresCounters: true };
 const moneyResource = 'charge|pay|payment|payout|transfer|refund|capture|debit|withdrawal|disbursement';
 const movesMoney = new RegExp(`^POST \\S*/(${moneyResource})s?(\\?|$)`, 'i');
 const buys = /^POST \S*\/(purchase|order|shipment|label|booking|subscription)s?(\?|$)/i;
+/** Matches what a provider creates that is harmless to abandon, or that it is usual to repeat. */
+const disposable = /token|session|intent|completion|embedding|upload/i;
 const sendsMessage = /mail|sms|message|notif|push|slack|send/i;
 const tracks = /analytic|track|metric|\blogs?\b|event|hook/i;
 
@@ -53,6 +55,18 @@ export const stallCheck =
     const title = `${callDisplayName(call)} stalled ${describeFaultLocation(found)}`;
     if (found.unfinished.length > 0) return unfinishedWorkViolation(found, [call], title);
     if (comparison.isSame(found, alone, lenient)) return undefined;
+
+    const { job, tables } = found.struck;
+    if (job !== undefined && found.points.some((each) => each.job !== undefined && each.isDuringHold)) {
+      return {
+        check: 'race',
+        subject: `${job} ${tables}`,
+        title: `Other jobs ran while ${job} was held ${describeFaultLocation(found, false)}`,
+        calls: [call],
+        found,
+        allowed: [['one job at a time', alone]],
+      };
+    }
     return {
       check: 'stall',
       subject: call.operation.name,
@@ -311,8 +325,39 @@ function isAbandoned(comparison: TrialComparator, found: TrialObservation): bool
 }
 
 /**
- * Checks an outside request that was repeated. That is a failure only if the request costs money, if its
- * idempotency key does not prevent the duplicate, or if it sends a message from within a transaction.
+ * Whether repeats of a POST have created two resources at a provider, of which the application has stored the
+ * id of only one. It keeps track of such resources, so the other is a duplicate that it cannot reach.
+ */
+function hasOrphanedResource({ added }: TrialObservation, group: readonly ExternalApiEffect[]): boolean {
+  const isResource = ({ host, request }: ExternalApiEffect): boolean =>
+    request.startsWith('POST') &&
+    ![sendsMessage, tracks, disposable].some((pattern) => pattern.test(`${host} ${request}`));
+  // A small number counts only in a column for references, because it may equal another value by chance.
+  const references = jsonLeavesOf(added).filter(
+    ({ path, value }) => String(value).length > 2 || /.id$|ref/i.test(String(path.at(-1))),
+  );
+  const stored = new Set(references.map(({ value }) => String(value)));
+  const ids = group.flatMap(({ response }) => Object(response).id ?? []).map(String);
+  const isSameRequest = new Set(group.map(({ body }) => stringifyLeniently(body))).size < group.length;
+
+  return (
+    group.every(isResource) &&
+    isSameRequest &&
+    ids.some((id) => stored.has(id)) &&
+    ids.some((id) => !stored.has(id))
+  );
+}
+
+/** Whether a request pays, or sends a message to a person. */
+export function paysOrNotifies({ host, request }: ExternalApiEffect): boolean {
+  const target = `${host} ${request}`;
+  return movesMoney.test(request) || (sendsMessage.test(target) && !tracks.test(target));
+}
+
+/**
+ * Checks an outside request that was repeated. That is a failure only if the request costs money, if it
+ * leaves a duplicate resource, if its idempotency key does not prevent the duplicate, or if it sends a
+ * message from within a transaction.
  */
 function repeatedRequest(
   comparison: TrialComparator,
@@ -340,6 +385,7 @@ function repeatedRequest(
         key !== undefined ||
         movesMoney.test(request) ||
         (hasCreatedTwo && buys.test(request)) ||
+        hasOrphanedResource(found, group) ||
         (isInTransaction && sendsMessage.test(`${host} ${request}`)),
     );
   };

@@ -1,6 +1,8 @@
 import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { stringifyLeniently } from '../../calls/values.ts';
+import { formatChangeLine } from '../comparison.ts';
 import { limits } from '../limits.ts';
-import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
+import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
 import type { SerialAction } from '../state.ts';
 import {
   type CheckViolation,
@@ -8,6 +10,7 @@ import {
   describeFaultLocation,
   type ExplorationCheck,
 } from './check.ts';
+import { paysOrNotifies } from './faults.ts';
 
 const tooManyRequests = 429;
 
@@ -148,4 +151,33 @@ export const cacheRaceCheck =
       };
     }
     return violation;
+  };
+
+/** Checks that a timer that expires in each instance does not send each payment or message once for each. */
+export const timerDuplicationCheck =
+  (timer: SimulatedCall, second: SimulatedCall): ExplorationCheck =>
+  async (state) => {
+    const sentBy = (observation: TrialObservation): string[] =>
+      state.comparison
+        .requests({ ...observation, outside: observation.outside.filter(paysOrNotifies) })
+        .map(formatChangeLine);
+    const once = await state.serial(timer);
+    if (sentBy(once).length === 0) return undefined;
+
+    const found = await state.serial(timer, second);
+    const isRepeated = multisetDifference(sentBy(found), sentBy(once)).some((line) =>
+      sentBy(once).includes(line),
+    );
+    // The lines mask ids, so the bodies tell a repeat from the next item of a backlog.
+    const bodies = found.outside.filter(paysOrNotifies).map(({ body }) => stringifyLeniently(body));
+    if (!isRepeated || new Set(bodies).size === bodies.length) return undefined;
+
+    return {
+      check: 'duplicate-effect',
+      subject: timer.operation.name,
+      title: `Each instance sent the same request when ${timer.operation.name} expired in it`,
+      calls: [timer, second],
+      found,
+      allowed: [['the timer of one instance', once]],
+    };
   };

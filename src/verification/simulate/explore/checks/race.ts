@@ -20,6 +20,7 @@ import {
   type VisitedFaultPoint,
 } from '../observation.ts';
 import type { State } from '../state.ts';
+import { isApplicationTimer } from '../timers.ts';
 import {
   type AllowedResults,
   type CheckViolation,
@@ -285,7 +286,9 @@ function hasAdapted(
   const index = points.findIndex(
     ({ label, visit }) => label === race.point.label && visit === race.point.visit,
   );
-  if (!points.slice(0, index + 1).some(isBackgroundWorkCommit)) return false;
+  const isInBackground =
+    isApplicationTimer(race.held) || points.slice(0, index + 1).some(isBackgroundWorkCommit);
+  if (!isInBackground) return false;
 
   const later = points
     .slice(index + 1)

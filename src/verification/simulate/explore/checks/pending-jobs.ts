@@ -1,0 +1,259 @@
+// Checks of a call that arrives while the jobs of the previous call are queued or running.
+import { ReplayIdTranslator } from '../../calls/aliases.ts';
+import { type CallReply, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import type { RowsByTable } from '../../tables/store.ts';
+import type { ObservedChange, TrialComparator } from '../comparison.ts';
+import { limits } from '../limits.ts';
+import {
+  multisetDifference,
+  rowsOnlyIn,
+  type TrialObservation,
+  type VisitedFaultPoint,
+} from '../observation.ts';
+import type { TrialScript } from '../session.ts';
+import type { State } from '../state.ts';
+import type { ExplorationTrial } from '../trial.ts';
+import {
+  type AllowedResults,
+  callDisplayName,
+  describeFaultLocation,
+  differingTables,
+  type ExplorationCheck,
+  unfinishedWorkViolation,
+} from './check.ts';
+
+const lenient = { ignoresCounters: true };
+const finalState = /="(cancell?ed|aborted|stopped)"$/i;
+
+/** The results of the first call alone, and of the two orders in which its jobs are a step of their own. */
+interface SerialResults {
+  readonly alone: TrialObservation;
+  readonly jobsFirst: TrialObservation;
+  readonly jobsLast: TrialObservation;
+}
+
+/** The cells that were written by the second call while a job was held, and by the job afterwards. */
+interface OverlapWrites {
+  readonly byCall: readonly string[];
+  readonly byJob: readonly string[];
+}
+
+const ordersOf = ({ jobsFirst, jobsLast }: SerialResults): AllowedResults => [
+  ['the job, then the second call', jobsFirst],
+  ['the second call, then the job', jobsLast],
+];
+
+const isAccepted = ({ replies: [, reply] }: TrialObservation): boolean =>
+  reply !== undefined && isSuccessReply(reply);
+
+const cellsOf = (changes: readonly ObservedChange[], wanted: ObservedChange['sign']): string[] =>
+  changes
+    .filter(({ sign }) => sign === wanted)
+    .flatMap(({ table, cells }) => cells.map((cell) => `${table} ${cell}`));
+
+const columnOf = (cell: string): string => cell.slice(0, cell.indexOf('='));
+
+/** A call that enqueues jobs, and a second call that may use its response. Trials begin before the first. */
+export class FollowUp {
+  readonly #first: ExecutedCall;
+  readonly #second: SimulatedCall;
+
+  constructor(first: ExecutedCall, second: SimulatedCall) {
+    this.#first = first;
+    this.#second = second;
+  }
+
+  /** Runs the second call while the jobs are queued, and then the jobs. */
+  readonly whileQueued: TrialScript = async (trial) => {
+    const release = trial.run.jobs.keepQueued();
+    trial.send(this.#first.call, 0);
+    await this.#sendSecond(trial);
+    release();
+    await trial.settle();
+  };
+
+  readonly #afterJobs: TrialScript = async (trial) => {
+    const reply = await trial.call(this.#first.call);
+    await trial.call(this.#secondAfter(reply), 1);
+  };
+
+  /** Returns the checks, each with the point at which it holds a job or the second call. */
+  async checks(state: State): Promise<{ point: VisitedFaultPoint; check: ExplorationCheck }[]> {
+    const inJobs = (await state.serial(this.#first.call)).points.filter(({ job }) => job !== undefined);
+    const gaps = inJobs
+      .slice(0, -1)
+      .filter(({ phase, isExclusive, visit }) => phase === 'after' && !isExclusive && visit <= 3);
+
+    const queued = await state.observeOnce(this.whileQueued);
+    const later = queued.points.filter(({ callCount }) => callCount > 1);
+    const firstWrite = later.findIndex(({ kind }) => kind !== 'read');
+    const reads = isAccepted(queued) ? later.slice(0, Math.max(0, firstWrite)) : [];
+    const lastRead = reads.findLast(({ isExclusive, job }) => !isExclusive && job === undefined);
+    const visit = reads.filter(({ label }) => label === lastRead?.label).length;
+
+    return [
+      ...gaps.slice(0, limits.pointsPerJobMax).map((point) => ({ point, check: this.#holdsJob(point) })),
+      ...(lastRead ? [{ point: lastRead, check: this.#holdsCall({ ...lastRead, visit }) }] : []),
+    ];
+  }
+
+  /** Checks that the jobs end although the second call has come before them. */
+  readonly jobsEndCheck: ExplorationCheck = async (state) => {
+    const found = await state.observeOnce(this.whileQueued);
+    if (!isAccepted(found)) return undefined;
+    const cause = `${callDisplayName(this.#second)} ran while it was queued`;
+    return unfinishedWorkViolation(found, this.#callsOf(found), cause);
+  };
+
+  /**
+   * Checks that a job does not ignore a call that ran while it was held. A job may stop halfway, so the rows
+   * need not be those of a serial order.
+   */
+  #holdsJob(point: VisitedFaultPoint): ExplorationCheck {
+    return async (state) => {
+      const snapshots: RowsByTable[] = [];
+      const found = await state.observe(async (trial) => {
+        trial.plan(point, async (process, { label, job }) => {
+          trial.tell(process, `holds ${job} ${label}`);
+          snapshots.push(await trial.run.snapshot());
+          await this.#sendSecond(trial);
+          await trial.sleep(limits.blockedMs / 2);
+          snapshots.push(await trial.run.snapshot());
+          trial.tell(process, `lets ${job} go on`);
+        });
+        await trial.call(this.#first.call);
+        snapshots.push(await trial.run.snapshot());
+      });
+      if (found.struck?.job === undefined || !isAccepted(found)) return undefined;
+
+      const { job, tables } = found.struck;
+      const calls = this.#callsOf(found);
+      const place = describeFaultLocation(found, false);
+      const title = `${callDisplayName(this.#second)} ran while ${job} was held ${place}`;
+      if (found.unfinished.length > 0) return unfinishedWorkViolation(found, calls, title);
+
+      const serial = await this.#serialResults(state);
+      if (serial === undefined) return undefined;
+
+      const [held = {}, released = {}, ended = {}] = found.aliases.toRecorded(snapshots);
+      const writes = {
+        byCall: writtenCells(state.comparison, found, held, released),
+        byJob: writtenCells(state.comparison, found, released, ended),
+      };
+      if (!hasIgnoredCall(state.comparison, found, serial, writes)) return undefined;
+      return { check: 'race', subject: `${job} ${tables}`, title, calls, found, allowed: ordersOf(serial) };
+    };
+  }
+
+  /** Checks that the second call does not act on what it read before the jobs ran. */
+  #holdsCall(point: VisitedFaultPoint): ExplorationCheck {
+    return async (state) => {
+      const { name } = this.#second.operation;
+      let haveJobsEnded = false;
+      const found = await state.observe(async (trial) => {
+        const release = trial.run.jobs.keepQueued();
+        await Promise.race([trial.send(this.#first.call, 0), trial.sleep(limits.blockedMs)]);
+        trial.plan(point, async (process, { label }) => {
+          trial.tell(process, `holds ${name} ${label}`);
+          release();
+          await trial.sleep(limits.stallMs);
+          haveJobsEnded = (await trial.run.unfinished()).length === 0;
+          trial.tell(process, `lets ${name} go on`);
+        });
+        await this.#sendSecond(trial);
+        release();
+        await trial.settle();
+      });
+      if (!haveJobsEnded || found.struck?.job !== undefined || !isAccepted(found)) return undefined;
+
+      const serial = await this.#serialResults(state);
+      if (serial === undefined || found.unfinished.length > 0) return undefined;
+
+      const jobs = new Set(serial.alone.points.flatMap(({ job }) => job ?? []));
+      const allowed = ordersOf(serial);
+      if (differingTables(state.comparison, found, allowed, lenient, 'rows').length === 0) return undefined;
+      return {
+        check: 'race',
+        subject: `${name} ${point.tables}`,
+        title: `${[...jobs].join(' and ')} ran while \`${name}\` was held ${describeFaultLocation(found)}`,
+        calls: this.#callsOf(found),
+        found,
+        allowed,
+      };
+    };
+  }
+
+  /** Resolves to undefined if the serial orders are not repeatable enough to compare against. */
+  async #serialResults(state: State): Promise<SerialResults | undefined> {
+    const { comparison } = state;
+    const alone = await state.serial(this.#first.call);
+    const jobsFirst = await state.observeOnce(this.#afterJobs);
+    const jobsLast = await state.observeOnce(this.whileQueued);
+
+    // The second call may succeed only here, so its random values are not known yet.
+    const again = await state.observeOnce(this.#whileQueuedLater);
+    const calls = [this.#first.call, this.#second];
+    const isRepeatable = comparison.learn(calls, jobsLast, again) && comparison.isSame(jobsLast, again);
+    const haveEnded = [jobsFirst, jobsLast].every(({ unfinished }) => unfinished.length === 0);
+    return isRepeatable && haveEnded ? { alone, jobsFirst, jobsLast } : undefined;
+  }
+
+  readonly #whileQueuedLater: TrialScript = async (trial) => {
+    await trial.sleep(limits.stallMs);
+    await this.whileQueued(trial);
+  };
+
+  /** Sends the second call, unless the response to the first is waiting for the jobs. */
+  async #sendSecond(trial: ExplorationTrial): Promise<void> {
+    const reply = await Promise.race([trial.replies[0], trial.sleep(limits.blockedMs)]);
+    if (reply) await Promise.race([trial.send(this.#secondAfter(reply), 1), trial.sleep(limits.blockedMs)]);
+  }
+
+  /** Returns the second call with the ids of this response to the first. */
+  #secondAfter(reply: CallReply | undefined): SimulatedCall {
+    const aliases = new ReplayIdTranslator();
+    aliases.learn(this.#first.reply, reply);
+    return aliases.actualCall(this.#second);
+  }
+
+  #callsOf({ replies }: TrialObservation): SimulatedCall[] {
+    return [this.#first.call, this.#secondAfter(replies[0])];
+  }
+}
+
+/** Returns the cells that got a new value between two snapshots of a trial. */
+function writtenCells(
+  comparison: TrialComparator,
+  trial: TrialObservation,
+  before: RowsByTable,
+  after: RowsByTable,
+): string[] {
+  const between = { ...trial, added: rowsOnlyIn(after, before), removed: rowsOnlyIn(before, after) };
+  const changes = comparison.rows(between, lenient);
+  return multisetDifference(cellsOf(changes, '+'), cellsOf(changes, '-'));
+}
+
+/**
+ * Whether a job went on to write what it writes without the second call, and so either overwrote a value of
+ * that call that the serial orders keep, or left a value that neither of them has.
+ */
+function hasIgnoredCall(
+  comparison: TrialComparator,
+  found: TrialObservation,
+  { alone, jobsFirst, jobsLast }: SerialResults,
+  { byCall, byJob }: OverlapWrites,
+): boolean {
+  const cellsAfter = (trial: TrialObservation): string[] => cellsOf(comparison.rows(trial, lenient), '+');
+  const hasMore = (one: TrialObservation, other: TrialObservation, cell: string): boolean =>
+    multisetDifference(cellsAfter(one), cellsAfter(other)).includes(cell);
+
+  const orders = [jobsFirst, jobsLast];
+  const usual = byJob.filter((cell) => cellsAfter(alone).includes(cell));
+  if (usual.some((cell) => orders.every((order) => hasMore(found, order, cell)))) return true;
+
+  const accepting = orders.filter(isAccepted);
+  const isMeantToLast = (cell: string): boolean =>
+    (isAccepted(jobsLast) || (finalState.test(cell) && !cellsAfter(found).includes(cell))) &&
+    accepting.every((order) => hasMore(order, found, cell));
+  return byCall.some((cell) => isMeantToLast(cell) && usual.map(columnOf).includes(columnOf(cell)));
+}

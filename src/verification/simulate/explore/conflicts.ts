@@ -1,0 +1,26 @@
+import {
+  type CandidateCall,
+  describeCallOverlap,
+  tablesAtFaultPoints,
+  writesAnyTable,
+} from './candidate.ts';
+import { isApplicationTimer, passesDeadline } from './timers.ts';
+
+/** Returns those fields shared by two calls that identify a row or a user. */
+export const keyFieldsOf = (overlap: string): string[] =>
+  overlap.split(/,| /).filter((field) => /(id|code|slug|key|sku|caller)$/i.test(field));
+
+/** Whether one of the calls writes a table that the other uses. */
+export function mayConflict(first: CandidateCall, second: CandidateCall): boolean {
+  const { isTimer, method } = second.call.operation;
+  if ((first.call.operation.isTimer && isTimer) || passesDeadline(second.call)) return false;
+  // Such a timer skips time, and no call lasts that long.
+  if (isApplicationTimer(second.call)) return false;
+  if (!second.isWriter && (method === 'GET' || describeCallOverlap(first.call, second.call) === ''))
+    return false;
+
+  return (
+    writesAnyTable(first, tablesAtFaultPoints(second.alone.points)) ||
+    writesAnyTable(second, tablesAtFaultPoints(first.alone.points))
+  );
+}
