@@ -27,6 +27,7 @@ const explore = (service, options) =>
 it.each([
   ['a job that overwrites a cancellation', exportsFixture('job'), 'race:the-job-work-of-exports-exports'],
   ['a cancellation that overwrites a job', exportsFixture('call'), 'race:exports.cancel-exports'],
+  ['the same with a transactional job', exportsFixture('call', 'handle'), 'race:exports.cancel-exports'],
   ['two jobs of one call that race', batchesFixture(false), 'race:the-job-work-of-batches-batches'],
   ['timers of two instances that race', remindersFixture('late'), 'race:the-timer-of-loans-loans'],
   ['a mail that each instance sends', remindersFixture('never'), 'duplicate-effect:the-timer-of-loans'],

@@ -1,6 +1,7 @@
 // Checks of a call that arrives while the jobs of the previous call are queued or running.
 import { ReplayIdTranslator } from '../../calls/aliases.ts';
 import { type CallReply, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { touchesOnlyPlatformTables } from '../../points.ts';
 import type { RowsByTable } from '../../tables/store.ts';
 import type { ObservedChange, TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
@@ -85,7 +86,7 @@ export class FollowUp {
       .filter(({ phase, isExclusive, visit }) => phase === 'after' && !isExclusive && visit <= 3);
 
     const queued = await state.observeOnce(this.whileQueued);
-    const later = queued.points.filter(({ callCount }) => callCount > 1);
+    const later = queued.points.filter((point) => point.callCount > 1 && !touchesOnlyPlatformTables(point));
     const firstWrite = later.findIndex(({ kind }) => kind !== 'read');
     const reads = isAccepted(queued) ? later.slice(0, Math.max(0, firstWrite)) : [];
     const lastRead = reads.findLast(({ isExclusive, job }) => !isExclusive && job === undefined);
