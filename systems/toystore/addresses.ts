@@ -33,7 +33,7 @@ export function catalogAddress(
 
 export interface OrderAddress {
   readonly id: number;
-  /** `host:port` */
+  /** The replica's `host:port`. */
   readonly address: string;
 }
 

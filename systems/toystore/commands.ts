@@ -25,7 +25,7 @@ export const toysCommand: SystemCommand = {
   },
 };
 
-/** `holdfast toystore buy Tux 2` */
+/** The command `holdfast toystore buy Tux 2`, which places an order. */
 export const buyCommand: SystemCommand = {
   name: 'buy',
   summary: 'order a toy, one of it unless specified otherwise',
@@ -48,7 +48,7 @@ export const buyCommand: SystemCommand = {
   },
 };
 
-/** `holdfast toystore order 0` */
+/** The command `holdfast toystore order 0`, which shows an order by its number. */
 export const orderCommand: SystemCommand = {
   name: 'order',
   summary: 'look an order up by its number',

@@ -109,7 +109,7 @@ export interface ApiOptions {
   readonly invalidStatus?: number | undefined;
 }
 
-/** @internal How an operation looks on the wire. */
+/** @internal The HTTP mapping of an operation: its route, and where its input goes. */
 export interface Binding {
   readonly name: string;
   readonly method: string;

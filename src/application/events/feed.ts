@@ -40,7 +40,8 @@ export interface EventFeed<Types = readonly EventType[]> {
   /** Returns a position that is not before any event committed before this call. */
   head(signal?: AbortSignal): Promise<number>;
   /**
-   * Returns the next events without waiting for new ones. The producer retains every event after `committed`.
+   * Creates the endpoints that consumers pull events from, and those that `holdfast events` and the console
+   * use.
    */
   read(
     after: FeedCursor,

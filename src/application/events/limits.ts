@@ -10,7 +10,7 @@ export const limits = {
   scanMax: 10_000,
   /** How long an event is kept, by default, once every consumer has read it. */
   retentionMs: 7 * 24 * 3_600_000,
-  /** How long a consumer keeps the ids of the events that it has taken. */
+  /** How long a consumer keeps the ids of the events that it has received, to detect duplicates. */
   receiptMs: 7 * 24 * 3_600_000,
   trimMs: 60_000,
 

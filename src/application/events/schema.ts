@@ -43,7 +43,7 @@ export interface Tables {
     stream: string;
     position: number;
     version: number;
-    /** The `mark` of the last page, or empty. */
+    /** The `mark` of the last page of events that was read (see `Mark`), or empty. */
     mark: string;
     /** How many positions this partition had read that the producer later lost in a restore or a failover. */
     lost: number;

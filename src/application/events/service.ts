@@ -24,7 +24,7 @@ export function withEvents<Ons, Tables = AnyTables>(
   planConsumers(definition.name, options);
   return {
     ...definition,
-    // `holdfast diff` reads these.
+    // The options are copied into the definition, because `holdfast diff` reads them there.
     ...options,
     database: definition.database ?? { migrations: [] },
     async http(app, context) {

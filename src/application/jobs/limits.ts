@@ -69,7 +69,10 @@ export const limits = {
 
   /** How often the jobs are counted for the metrics. */
   metricsMs: 5_000,
-  /** The interval instead of `metricsMs` while a queue holds `countLarge` jobs or more. */
+  /**
+   * The interval at which jobs are counted while a queue holds `countLarge` jobs or more. It replaces
+   * `metricsMs`.
+   */
   metricsLargeMs: 60_000,
   countLarge: 10_000,
   /** A count of jobs is capped at this, to bound the cost of its query. */

@@ -225,7 +225,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     return this.#addChildren(name, 'each', options);
   }
 
-  /** Runs a saga again and again, until a condition holds. The result is that of the last round. */
+  /** Runs a saga repeatedly, until a condition holds. The result is that of the last iteration. */
   repeat<Name extends string, ChildInput, ChildResults>(
     name: Name,
     options: RepeatChildOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,

@@ -63,7 +63,7 @@ export const limits = {
   keyLengthMax: 256,
   listLengthMax: 1_000,
 
-  /** The items of an `each`, or the rounds of a `repeat`. */
+  /** The maximum number of items of an `each`, or of iterations of a `repeat`. */
   childrenMax: 100_000,
   childConcurrency: 10,
   childConcurrencyMax: 1_000,

@@ -19,8 +19,8 @@ interface ComposeService {
 }
 
 /**
- * Each store in a backup is named after the container that accesses it. This one holds a base backup of the
- * PostgreSQL primary.
+ * Each store (one body of data in a backup) is named after the container that accesses it. This one holds a
+ * base backup of the PostgreSQL primary.
  */
 const postgres = 'postgres-1';
 const secrets = 'secrets';

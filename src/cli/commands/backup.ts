@@ -11,7 +11,7 @@ import type { ProjectDataLocation } from '../backup/site.ts';
 import { backedUpFolders } from '../backup/up-site.ts';
 import { type CommandInvocation, commandError, exitCodes, type RunCommand } from '../invocation.ts';
 
-/** `holdfast backup <file>` */
+/** The command `holdfast backup <file>`, which writes the project's data to an archive. */
 export const run: RunCommand = async (invocation) => {
   const { args, folder, out, err } = invocation;
   const [name = ''] = args;

@@ -28,7 +28,7 @@ const arities = new Map(
   Object.entries({ ls: [0, 2], show: [2, 2], retry: [2, 3], cancel: [2, 3], run: [2, 3] }),
 );
 
-/** `holdfast jobs ls|show|retry|cancel|run` */
+/** The command `holdfast jobs ls|show|retry|cancel|run`. */
 export const run: RunCommand = async (invocation) => {
   const { args, out, options } = invocation;
   const [action = '', ...rest] = args;

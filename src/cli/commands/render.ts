@@ -47,7 +47,7 @@ const forKubernetes = [
   'proxies',
 ] as const;
 
-/** `holdfast render compose|kubernetes [system...]` */
+/** The command `holdfast render compose|kubernetes [system...]`. */
 export const run: RunCommand = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const [target, ...systems] = args;

@@ -49,7 +49,10 @@ interface Listing<Status> {
   readonly none: string;
 }
 
-/** `ls`: fetches each service's status, and prints them and any failures. Resolves to the exit code. */
+/**
+ * Implements the `ls` subcommand: fetches each service's status, and prints them and any failures. Resolves
+ * to the exit code.
+ */
 export async function listStatuses<Status>(
   services: readonly string[],
   request: ServiceRequester,

@@ -162,7 +162,9 @@ function show(found: Found, { out }: CommandInvocation): void {
   if (tree.length > 0) out.lines(['', ...tree]);
 }
 
-/** The progress of each step that has children, with some of them and their own children. */
+/**
+ * Formats the progress of each step that has child sagas, with some of those children and their own children.
+ */
 function treeOf({ steps }: TransactionDetails): string[] {
   const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 

@@ -8,7 +8,7 @@ export interface Drill {
   readonly summary: string;
   /** Whether some instance can serve requests throughout the drill, so that no client may see an error. */
   readonly isSpared: boolean;
-  /** The engine that must be running, under `holdfast up --engines`. */
+  /** The database engine (PostgreSQL or Redis) that must be running, under `holdfast up --engines`. */
   readonly engine?: EngineName;
   /** Whether the drill runs the clients of the system's `transactions` instead of the usual ones. */
   readonly isTransactional?: boolean;

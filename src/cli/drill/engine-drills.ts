@@ -5,7 +5,10 @@ import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
 import type { DrillTarget } from './target.ts';
 
-/** Drills on the engines of `holdfast up --engines`, for the systems that use them. */
+/**
+ * Drills on the database engines (PostgreSQL and Redis) of `holdfast up --engines`, for the systems that use
+ * them.
+ */
 export const engineDrills: readonly Drill[] = [
   {
     name: 'database-failover',

@@ -11,7 +11,7 @@ export const limits = {
   /** Timeout for a service to elect a leader. */
   leaderWaitMaxMs: 10_000,
   pollMs: 100,
-  /** Pause between two rounds of a scenario's workload. */
+  /** The pause between two runs of a scenario's workload. */
   roundPauseMs: 50,
   /** Timeout for an engine to fail over, or for a node to rejoin. */
   engineWaitMaxMs: 50_000,

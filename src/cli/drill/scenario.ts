@@ -34,7 +34,10 @@ const unsupported = (what: string) => (): never => {
   throw new Error(`A drill runs real processes, so the scenario cannot use ${what}.`);
 };
 
-/** Runs the workload again and again during a drill. Afterwards the invariant must hold for each round. */
+/**
+ * Runs the scenario's workload repeatedly during a drill. Afterwards the invariant must hold for each of
+ * those runs.
+ */
 export async function startScenario(
   source: ScenarioSource,
   topology: Topology,

@@ -4,7 +4,7 @@ import type { TerminalOutput } from '../terminal/output.ts';
 import { formatDuration } from '../up/core/describe.ts';
 import { limits } from './limits.ts';
 
-/** `1,204 operations, no errors, longest stall 0.4 s` */
+/** Formats a drill's statistics, such as `1,204 operations, no errors, longest stall 0.4 s`. */
 export function drillStatsText({ operations, errors, longestStallMs }: DrillReport): string {
   const wrong =
     errors === 0 ? 'no errors' : errors === 1 ? '1 error' : `${errors.toLocaleString('en')} errors`;

@@ -32,7 +32,7 @@ export interface ExploreInstruction {
   readonly endMs: number;
 }
 
-/** The parent's response to a report: to explore, to play a seed, or null to end. */
+/** The parent's response to a worker's report: to explore, to run a seed, or null to end. */
 export type WorkerInstruction = ExploreInstruction | number | null;
 
 /** Sent at any time, it ends an exploration early. */

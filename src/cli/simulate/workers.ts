@@ -30,7 +30,7 @@ interface PoolOptions {
   onProgress(): void;
 }
 
-/** Explores in one worker process, and then plays the seeds in all of them. */
+/** Explores in one worker process, and then runs the seeds in all of them. */
 export class SimulationWorkerPool {
   readonly #options: PoolOptions;
   readonly #startMs = Date.now();

@@ -56,7 +56,7 @@ export function processTable(
   return tableLines(output, columns, rows, indent);
 }
 
-/** `8 s`, `5 min`, `3 h`, `2 d`. */
+/** Formats an age, such as `8 s`, `5 min`, `3 h` or `2 d`. */
 export function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   if (seconds < 60) return `${seconds} s`;

@@ -2,7 +2,10 @@ import type { Breakage } from '../../foundation/host/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
 import type { CommandInvocation } from '../invocation.ts';
 
-/** Where everything listens unless the config names a `host`, and where `up` reaches its processes. */
+/**
+ * The address on which everything listens unless the config names a `host`, and at which `up` reaches its
+ * processes.
+ */
 export const loopback = '127.0.0.1';
 
 export interface UpOptions

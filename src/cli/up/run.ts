@@ -45,7 +45,7 @@ import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { listenHostOf } from './network.ts';
 import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
 
-/** One run of `up`. It wires the components together and decides when to shut down. */
+/** One run of `holdfast up`. It wires the components together and decides when to shut down. */
 export class TopologyRun {
   readonly #options: UpOptions;
   readonly #record: RunRecord;
@@ -59,9 +59,12 @@ export class TopologyRun {
   #draining = false;
   #killed = false;
   #failed = false;
-  /** The table has been printed, so every later change is logged. */
+  /** Whether the status table has been printed. After that, every change is logged. */
   #shown = false;
-  /** Not all were ready when the table was printed, so the suggested commands are still to be shown. */
+  /**
+   * True if some processes were not ready when the status table was printed, so the suggested commands are
+   * still to be shown.
+   */
   #areSuggestionsDue = false;
   /** The console's access token. */
   readonly #token: string;
@@ -311,8 +314,8 @@ export class TopologyRun {
     const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
     return runDemos(topology.systems, {
-      // The engines have their own demo markers, because they start empty regardless of earlier runs without
-      // them.
+      // A run with `--engines` records separately that demo data was loaded, because its databases start
+      // empty regardless of earlier runs.
       dataFolder: engines ? enginesFolder(dataFolder) : dataFolder,
       clusterKey: this.#settings.clusterKey,
       addressOf(service) {
@@ -382,7 +385,10 @@ export class TopologyRun {
   }
 }
 
-/** Throws `failed_precondition` for an action that would not have its usual effect on an engine. */
+/**
+ * Throws `failed_precondition` for an action that would not have its usual effect on a database engine's
+ * process.
+ */
 function checkEngineAction({ role, service, instance }: ProcessSpec, action: ProcessAction): void {
   if (role !== 'engine') return;
   // PostgreSQL cannot be paused: SIGSTOP would freeze only Patroni, because each PostgreSQL process leads its

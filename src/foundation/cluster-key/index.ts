@@ -42,8 +42,8 @@ export function readKeyFile(path: string): Keys {
 }
 
 /**
- * Makes the process follow a file, and returns the key to send. `inherited` is a key that the file had when
- * a parent process read it. Throws as `readKeyFile` does.
+ * Makes the process read its cluster keys from a file and reload them when it changes. Returns the key to
+ * send. `inherited` is a key that the file had when a parent process read it. Throws as `readKeyFile` does.
  */
 export function adoptKeyFile(path: string, inherited?: string): string {
   const keys = readKeyFile(path);

@@ -1,8 +1,8 @@
 /**
- * The disk port. Written bytes survive a power failure only after `sync` of the file, and a created, renamed
- * or removed name only after `syncDirectory`. Until then a crash may keep any part, in any order, torn
- * anywhere; the end of a process alone loses nothing. Each callback is asynchronous and runs exactly once.
- * Concurrent operations take effect in any order.
+ * The interface for disk access. Written bytes survive a power failure only after `sync` of the file, and a
+ * created, renamed or removed name only after `syncDirectory`. Until then a crash may keep any part, in any
+ * order, torn anywhere; the end of a process alone loses nothing. Each callback is asynchronous and runs
+ * exactly once. Concurrent operations take effect in any order.
  */
 export interface Disk {
   /**
@@ -21,7 +21,8 @@ export interface Disk {
    */
   rename(from: string, to: string, done: Done<void>): void;
   /**
-   * Removes a file or an empty folder; `exists`: the folder is not empty. A file that is open stays usable.
+   * Removes a file or an empty folder. Fails with `exists` if the folder is not empty. A file that is open
+   * stays usable.
    */
   remove(path: string, done: Done<void>): void;
   /** When this completes, every earlier creation, rename and removal of a file in this folder is durable. */

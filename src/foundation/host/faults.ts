@@ -19,7 +19,7 @@ export type Fault =
     }
   /** Delays or blocks the traffic from and to a peer. */
   | { readonly kind: 'network'; readonly peer: string; readonly delayMs?: number; readonly drop?: boolean }
-  /** The wall clock shows this much more (or less). Monotonic time is left alone. */
+  /** Shifts the wall clock forwards or backwards by `offsetMs`. Monotonic time is not affected. */
   | { readonly kind: 'clock'; readonly offsetMs: number }
   /** Writes fail as on a full disk, or every operation takes longer. */
   | { readonly kind: 'disk'; readonly full?: boolean; readonly delayMs?: number }

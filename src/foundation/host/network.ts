@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 
 /**
- * The network as a port: ordered, reliable byte streams that may break at any moment (TCP's promises).
- * A break loses an unknown suffix of what was written. Datagrams are not part of it.
+ * The interface for network access: ordered, reliable byte streams that may break at any moment, as in TCP. A
+ * break loses an unknown suffix of what was written. It does not support datagrams.
  */
 export interface Network {
   /**

@@ -1,4 +1,6 @@
-/** Randomness as a port. In the simulator it is seeded; on a real host it is suitable for secrets. */
+/**
+ * The interface for random numbers. In the simulator it is seeded; on a real host it is suitable for secrets.
+ */
 export interface Random {
   /** A whole number in [0, 2^32). */
   u32(): number;

@@ -15,7 +15,10 @@ const peer = Symbol('local peer');
 
 interface Marked {
   readonly [peer]?: LocalPeer | undefined;
-  /** node:http2 wraps a socket that is not the system's, and keeps it here. */
+  /**
+   * node:http2 wraps a socket that is not an operating-system socket, and keeps the original in this
+   * property.
+   */
   readonly stream?: Marked | undefined;
 }
 

@@ -10,9 +10,9 @@ export type EncodedInput<T> =
   | { readonly problems: readonly FieldProblem[] };
 
 /**
- * Validates a value for a receiver that validates it again. Returns what the schema yields, and JSON data
- * from which `validateJson` yields the same, so that a transform takes effect once. Fields that the schema
- * ignores are left out, and generated defaults are fixed.
+ * Validates a value for a receiver that validates it again. Returns the schema's output, and JSON data from
+ * which `validateJson` produces the same output, so that a transform takes effect once. Fields that the
+ * schema ignores are left out, and generated defaults are fixed.
  */
 export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown): Promise<EncodedInput<T>> {
   const checked = await validateJson(schema, given);

@@ -1,4 +1,4 @@
-/** `host:port` as URLs and the Host header have it: an IPv6 address in brackets, without its zone. */
+/** Formats `host:port` as in a URL or Host header: an IPv6 address is in brackets, without its zone. */
 export function authorityOf({ host, port }: { readonly host: string; readonly port: number }): string {
   return host.includes(':') ? `[${host.replace(/%.*/, '')}]:${port}` : `${host}:${port}`;
 }

@@ -1,5 +1,5 @@
-// A process can hold two copies of Holdfast: pnpm installs one for each set of peers, and the packages of a
-// workspace may ask for different versions. A bundler leaves this file out of a web page.
+// A process can hold two copies of Holdfast: pnpm installs one for each set of peer dependencies, and the
+// packages of a workspace may ask for different versions. A bundler leaves this file out of a web page.
 
 import { HoldfastError } from './errors.ts';
 

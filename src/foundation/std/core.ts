@@ -1,7 +1,7 @@
 /**
- * The shape of every protocol here: a synchronous state machine. A core knows no clock, socket, file or
- * randomness; time and random numbers reach it inside events. The same events give the same effects, so
- * the production driver and the simulator run the very same core.
+ * The interface of every protocol implementation (a "core"): a synchronous state machine without I/O. A core
+ * uses no clock, socket, file or randomness; time and random numbers reach it inside events. The same events
+ * give the same effects, so the production driver and the simulator run the same core.
  */
 export interface Core<Event, Effect> {
   step(event: Event): readonly Effect[];

@@ -17,5 +17,5 @@ export const userHeader = 'x-holdfast-user';
 /** @internal Like `allowedOriginHeader`, if the route's `cors` also allows cookies. */
 export const cookiesAllowedHeader = 'x-holdfast-allowed-cookies';
 
-/** @internal A typed client accepts this type, and gets errors in the default format. */
+/** @internal The media type that a typed client sends in `Accept`, to get errors in the default format. */
 export const envelopeType = 'application/vnd.holdfast+json';

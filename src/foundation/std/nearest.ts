@@ -16,7 +16,7 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** @internal ` Did you mean echo-a?`, or nothing. */
+/** @internal Returns a suggestion such as ` Did you mean echo-a?`, or an empty string. */
 export function didYouMean(word: string, candidates: Iterable<string>): string {
   const meant = nearest(word, candidates);
   return meant === undefined ? '' : ` Did you mean ${meant}?`;

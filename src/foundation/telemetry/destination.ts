@@ -9,7 +9,10 @@ export interface LogDestination {
   write(line: string): void;
   /** Resolves when all lines so far are written, or after a timeout. */
   flush(): Promise<void>;
-  /** For a process that ends now. Waits a bounded time for a slow destination, unless it is a terminal. */
+  /**
+   * Flushes synchronously, for a process that is about to exit. Waits a bounded time for a slow destination,
+   * unless it is a terminal.
+   */
   flushSync(): void;
 }
 

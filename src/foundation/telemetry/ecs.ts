@@ -13,9 +13,9 @@ export interface LoggedService {
 }
 
 /**
- * Lines that Filebeat passes on as they are:
- * `{"@timestamp":"2026-02-03T19:19:40.123Z","log.level":"info","message":"calling endpoint=/echo",...}`.
- * Fields of a line are its `labels`.
+ * Formats log lines in the Elastic Common Schema, which Filebeat forwards unchanged:
+ * `{"@timestamp":"2026-02-03T19:19:40.123Z","log.level":"info","message":"calling endpoint=/echo",...}`. The
+ * fields of a line become its `labels`.
  */
 export function ecsLineFormat(
   options: LineFormatOptions,

@@ -5,8 +5,8 @@ import { defaultSampling, type SamplerSettings } from './traces/sampler.ts';
 import { type EnvironmentVariables, OtelVariables } from './variables.ts';
 
 /**
- * What OpenTelemetry's standard variables say (https://opentelemetry.io/docs/specs/otel/configuration).
- * @internal
+ * The settings from OpenTelemetry's standard environment variables
+ * (https://opentelemetry.io/docs/specs/otel/configuration). @internal
  */
 export interface TelemetryEnvironment {
   /** `OTEL_SDK_DISABLED`: nothing is counted or recorded. */

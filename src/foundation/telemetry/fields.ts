@@ -59,7 +59,9 @@ export function withStack(fields: LogFields): LogFields {
     : { ...fields, stack: stackOf(fields.error) };
 }
 
-/** @internal What was thrown, as attributes of a span in OpenTelemetry's names. Secrets are redacted. */
+/**
+ * @internal Converts a thrown value to OpenTelemetry's exception attributes for a span. Secrets are redacted.
+ */
 export function exceptionOf(thrown: unknown): Record<string, string> {
   const { stack } = withStack({ error: thrown });
   return {

@@ -26,7 +26,7 @@ export const limits = {
   logFlushTimeoutMs: 500,
   /** Maximum series of one metric, as in OpenTelemetry. Further ones share an overflow series. */
   seriesMax: 2_000,
-  /** Head sampling: this share of the traces, within a minimum and a maximum per second. */
+  /** Head sampling keeps this fraction of the traces, within a minimum and a maximum number per second. */
   sampledShare: 0.05,
   sampledPerSMin: 10,
   sampledPerSMax: 100,

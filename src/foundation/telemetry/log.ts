@@ -53,7 +53,7 @@ export interface LoggerOptions {
   readonly format: LogFormat;
   /** The lowest level that is written. */
   readonly level: LogLevel;
-  /** Leads each line as `service=...`. */
+  /** The service name, which begins each line as `service=...`. */
   readonly service?: string | undefined;
   /** More about the service, for formats that include it. */
   readonly about?: LoggedService | undefined;

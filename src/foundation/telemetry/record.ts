@@ -4,7 +4,7 @@ import type { Attributes } from './metrics/metric.ts';
 
 /** The trace of a log line. Its ids may be generated lazily. */
 export interface LoggedTrace {
-  /** 32 and 16 lower-case hex digits. */
+  /** The trace id, as 32 lower-case hex digits. The span id has 16. */
   readonly traceId: string;
   /** The id of the request's span. */
   readonly spanId: string;
@@ -12,7 +12,7 @@ export interface LoggedTrace {
 
 /** A line format. It receives fields that are already redacted and bounded. */
 export interface LineFormat {
-  /** Writes a line. Returns its text form (see `textOf`) if the format has built one. */
+  /** Writes a line. Returns its text form (see `formatLogText`) if the format has built one. */
   write(level: Exclude<LogLevel, 'silent'>, phrase: string, fields: LogFields): string | undefined;
   child(fields: LogFields): LineFormat;
 }

@@ -29,7 +29,7 @@ export function formatLogText(phrase: string, fields: LogFields): string {
   return ` ${barePhrase.test(phrase) ? phrase : quoted(phrase)}${formatTextFields(fields)}`;
 }
 
-/** ` name=value name=value`, each with a leading space. */
+/** Formats fields as ` name=value name=value`, each with a leading space. */
 export function formatTextFields(fields: LogFields): string {
   let text = '';
   for (const name in fields) {

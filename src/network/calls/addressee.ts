@@ -18,8 +18,8 @@ export const addresseeHeader = 'x-holdfast-service';
 export const addresseeMetadata = (service: string): { readonly named: string } => ({ named: service });
 
 /**
- * Returns the value of the addressee header, or undefined for a fixed address. The registered service name
- * takes precedence, because a caller may know the service by an alias.
+ * Returns the value of the header that names the target service of a request, or undefined for a fixed
+ * address. The registered service name takes precedence, because a caller may know the service by an alias.
  * @internal
  */
 export const addresseeHeaderValue = (service: string, instance: Instance): string | undefined =>
@@ -41,7 +41,7 @@ export function isForAnotherService(
   return address === authority || address === `${authority}:80`;
 }
 
-/** @internal Whether a response with this status must repeat the header. */
+/** @internal Whether a response with this status must echo the header that names the target service. */
 export const mustEchoAddressee = (status: number): boolean => status === 404 || status === 405;
 
 /**

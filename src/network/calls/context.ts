@@ -27,7 +27,7 @@ export interface ResponseState {
 
 /** What a request carries from hop to hop. Calls made while it is handled inherit it. */
 export class CallContext {
-  /** 1 unless the request is a retry. */
+  /** The attempt number of the request, which is 1 unless the request is a retry. */
   readonly attempt: number;
   /** Whether the request gets a span, which is the parent of the spans of its calls. */
   isServed = false;

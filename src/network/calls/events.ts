@@ -16,7 +16,7 @@ export interface AttemptEnded {
   readonly type: 'attempt-ended';
   readonly service: string;
   readonly instance: string;
-  /** `127.0.0.1` */
+  /** The instance's host, such as `127.0.0.1`. */
   readonly host: string;
   readonly port: number;
   /** The HTTP method, or `package.Service/Method` for gRPC. */

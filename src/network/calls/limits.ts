@@ -122,7 +122,9 @@ export const limits = {
   ejectionMaxMs: 300_000,
   ejectionJitter: 0.25,
   ejectionForgivenMs: 60_000,
-  /** A non-retryable call becomes a probe only if no other call has come for this long. */
+  /**
+   * A non-retryable call is used to probe an ejected instance only if no other call has come for this long.
+   */
   probePatienceMs: 5_000,
   /** The pause after a probe that was abandoned without a result. */
   probePauseMs: 1_000,
@@ -144,7 +146,7 @@ export const limits = {
   zoneAvoidedMs: 10_000,
   /** The most skipped instances that the report of one attempt lists. */
   passedOverToldMax: 8,
-  /** Recent choices that `explain` reports. */
+  /** How many recent load-balancing choices `explain` reports. */
   choicesKept: 8,
   /**
    * HTTP/1.1 connections from this process to one instance, and the cap on a policy's `inFlightMax`, which is

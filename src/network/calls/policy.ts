@@ -2,7 +2,7 @@ export type Balance = 'p2c' | 'round-robin' | 'least-in-flight' | 'ring-hash';
 
 /** How one service is called. Every field has a default. */
 export interface UpstreamPolicy {
-  /** p2c by default. */
+  /** The load-balancing algorithm. The default is `p2c` (power of two choices). */
   readonly balance?: Balance | undefined;
   /** Calls in flight from this process to one instance, excluding streams: 256 by default, at most 4096. */
   readonly inFlightMax?: number | undefined;

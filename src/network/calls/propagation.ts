@@ -3,7 +3,7 @@ import { attemptHeader, previousAttemptsHeader, timeoutHeader } from './context.
 
 export type HeaderValue = string | string[];
 
-/** The headers that carry an attempt's addressee, deadline and number. */
+/** The headers that carry an attempt's target service, deadline and number. */
 export const attemptHeaderNames: ReadonlySet<string> = new Set([
   addresseeHeader,
   timeoutHeader,

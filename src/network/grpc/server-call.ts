@@ -44,7 +44,10 @@ const okTrailers = { 'grpc-status': '0' };
  * lazily. @internal
  */
 export class ServerCall implements GrpcCall {
-  /** `package.Service/Method`. For a forwarded call, the proxy sets the name that it is counted under. */
+  /**
+   * The method's full name, such as `package.Service/Method`. For a forwarded call, the proxy sets the name
+   * that it is counted under.
+   */
   procedure: string;
   readonly headers: http2.IncomingHttpHeaders;
   readonly deadlineMs: number | undefined;

@@ -14,7 +14,7 @@ import { assert } from '../../foundation/std/index.ts';
 
 /** The context of a call that a handler gets besides its message. */
 export interface GrpcCall {
-  /** `package.Service/Method`. */
+  /** The method's full name, such as `package.Service/Method`. */
   readonly procedure: string;
   readonly headers: IncomingHttpHeaders;
   /** Under service identity, the service that made the call. */

@@ -2,7 +2,7 @@
 export interface ParseProblem {
   /** The status for such a request. An invalid response always becomes a 502. */
   readonly status: 400 | 405 | 408 | 413 | 414 | 431 | 505;
-  /** One sentence. */
+  /** A description of the problem in one sentence. */
   readonly message: string;
 }
 

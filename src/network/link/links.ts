@@ -165,7 +165,10 @@ export class Links {
     return link;
   }
 
-  /** Adopts or refuses a connection for which this side is the arbiter. */
+  /**
+   * Accepts a connection as the link, or refuses it, when this side is the one that decides (the arbiter,
+   * which has the smaller address).
+   */
   #judge(peer: PeerIdentity, seen: number): number | HandshakeRefusal {
     const link = this.#links.get(peer.address);
     if (!shouldAdoptConnection(link?.present, { session: peer.session, seen })) {

@@ -15,8 +15,8 @@ import { pauseTolerantTimer } from './patient-timer.ts';
 /** Receives the result of a handshake. */
 export interface PendingConnectionOwner {
   /**
-   * Decides on a connection for which this side is the arbiter. Returns the connection's number, or a
-   * refusal.
+   * Decides whether a connection becomes the link, when this side is the one that decides (the arbiter, which
+   * has the smaller address). Returns the connection's number, or a refusal.
    */
   judge(peer: PeerIdentity, seen: number): number | HandshakeRefusal;
   /** Transfers the channel to the owner. */

@@ -208,7 +208,7 @@ export class LinkSession implements FrameChannelListener {
         this.broke({ kind: 'closed', message: 'The peer has closed the link.' });
         return;
       case frameType.refuse:
-        // This side adopted the connection after the peer had already abandoned it.
+        // This side chose the connection as the link after the peer had already abandoned it.
         this.broke({ kind: 'lost', message: decodeReasonText(payload) });
         return;
       default:

@@ -18,7 +18,7 @@ export const linkVersionMax = 2;
 export const versionWithTraces = 2;
 
 export const frameType = {
-  /** Identifies the sender: see `encodeHello`. */
+  /** The frame that identifies the sender; see `encodeHello`. */
   hello: 1,
   /**
    * Proves knowledge of the key with an HMAC; empty without a key. id: the number of the last `adopt` seen
@@ -36,21 +36,24 @@ export const frameType = {
   heartbeat: 16,
   message: 17,
   request: 18,
-  /** id: the id of the request, also for `rejection`. */
+  /** The response to a request. Its id is that of the request, as in a `rejection`. */
   answer: 19,
   /** payload: why, as text. */
   rejection: 20,
-  /** id: odd when the dialling side opens it, even when the accepting side does. */
+  /** Opens a stream. Its id is odd if the dialling side opens it, and even if the accepting side does. */
   streamOpen: 21,
   streamData: 22,
   streamEnd: 23,
   /** payload: why, as text. */
   streamReset: 24,
-  /** payload: the number of additional bytes that may be sent, as a u32. */
+  /** Grants flow-control credit. Its payload is the number of additional bytes that may be sent, as a u32. */
   credit: 25,
   /** The last frame of a deliberate close. */
   close: 26,
-  /** payload: the `traceparent` of W3C Trace Context, version 00, that the next message belongs to. */
+  /**
+   * Its payload is the `traceparent` (W3C Trace Context, version 00) of the trace that the next message
+   * belongs to.
+   */
   trace: 27,
 } as const;
 

@@ -38,7 +38,7 @@ export interface DrillReport {
   readonly drill: string;
   readonly summary: string;
   readonly system: string;
-  /** ISO 8601, UTC. */
+  /** The start time, in ISO 8601 and UTC. */
   readonly startedAt: string;
   readonly durationS: number;
   /** All guarantees held. */

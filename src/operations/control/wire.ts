@@ -147,7 +147,7 @@ export const controlPaths = {
   systems: '/v1/systems',
   act: '/v1/act',
   down: '/v1/down',
-  /** POST: a DrillRequest. */
+  /** A POST to this path takes a `DrillRequest`. */
   drill: '/v1/drill',
   /** POST: a DrillRequest. `up` runs it as `holdfast drill` does, and responds once it has begun. */
   drillStart: '/v1/drill/start',
@@ -155,9 +155,9 @@ export const controlPaths = {
    * POST: a DrillEvent from the drill's client. GET: all events of the current or last drill, then new ones.
    */
   drillEvents: '/v1/drill/events',
-  /** POST: an ActionRequest, refused once the drill is over. */
+  /** A POST to this path takes an `ActionRequest`. It is refused once the drill is over. */
   drillAct: '/v1/drill/act',
-  /** POST: a FaultPlan. */
+  /** A POST to this path takes a `FaultPlan`. */
   drillFaults: '/v1/drill/faults',
   drillHeal: '/v1/drill/heal',
   drillStop: '/v1/drill/stop',

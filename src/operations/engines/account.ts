@@ -1,7 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-/** How the engines' programs are started: PostgreSQL refuses to run as root. */
+/**
+ * The OS user that the database programs (PostgreSQL, Redis, etcd) run as, since PostgreSQL refuses to run as
+ * root.
+ */
 export interface EngineAccount {
   /** The user to switch to, who must own the data. */
   readonly owner?: { readonly uid: number; readonly gid: number };

@@ -30,9 +30,9 @@ export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, Syst
   readonly explore?: boolean | undefined;
   /** The id of a finding. Exploration stops at it and reports no other, and no seed runs. */
   readonly replay?: string | undefined;
-  /** The real time after which no further trial or seed begins. */
+  /** The real time after which no further exploration run or seed begins. */
   readonly budgetMs?: number | undefined;
-  /** Where the page of a failure is written; `.holdfast/simulations` by default. */
+  /** The folder to which the HTML report of a failure is written; `.holdfast/simulations` by default. */
   readonly reportFolder?: string | undefined;
 }
 

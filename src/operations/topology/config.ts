@@ -50,7 +50,7 @@ export interface Service {
   readonly port?: number | undefined;
   /** One port for each instance, when they are not consecutive. There may be more of them than instances. */
   readonly ports?: readonly number[] | undefined;
-  /** 1 by default. */
+  /** The number of instances; 1 by default. */
   readonly instances?: number | undefined;
   /** The share of the traffic that each instance gets, 0 to 1000; 1 by default, 0 takes none. */
   readonly weight?: number | undefined;

@@ -121,7 +121,7 @@ export type HashBy = 'address' | 'user' | { readonly param: string } | { readonl
 
 /** Which pages of other origins may use a route (Fetch standard, CORS protocol). */
 export interface Cors {
-  /** `https://shop.example`, or `*` for all. */
+  /** The allowed origins, such as `https://shop.example`, or `*` for all. */
   readonly origins: readonly string[];
   /** Request headers they may send besides `content-type`. By default those that the platform reads. */
   readonly headers?: readonly string[] | undefined;

@@ -13,7 +13,7 @@ export interface TelemetrySource {
 export interface LogRecord {
   readonly source: TelemetrySource;
   readonly timeMs: number;
-  /** Index into `levels`. */
+  /** The index of the record's level in `logLevels`. */
   readonly level: number;
   readonly traceId: Uint8Array | null;
   readonly spanId: Uint8Array | null;

@@ -13,7 +13,10 @@ export const readOnlyText = 'This console is read-only: Compose or Kubernetes ru
 
 type Listing = Pick<ProcessList, 'processes' | 'events'>;
 
-/** The platform of a deployment without `holdfast up`. It lists processes from the registry, read-only. */
+/**
+ * The console's backend for a deployment without `holdfast up`. It lists processes from the registry, and is
+ * read-only.
+ */
 export function deploymentBackend(place: ClusterAddresses, clock: Clock): ConsoleBackend {
   const refuse = () => Promise.reject(new HoldfastError('permission_denied', readOnlyText));
   let last: { readonly atMs: number; readonly listing: Promise<Listing> } | undefined;

@@ -5,13 +5,13 @@ import type { DrillEvent, ProcessRow } from '../../operations/control/index.ts';
  * since the Unix epoch, and metrics have three significant digits.
  */
 export interface ConsoleTables {
-  /** By instance. */
+  /** The instance rows, by instance name. */
   readonly instances: RowsByKey<InstanceRow>;
-  /** By service; `*` is all of them together. */
+  /** The service rows, by service name. `*` is all services together. */
   readonly services: RowsByKey<ServiceRow>;
-  /** By `caller>service`. */
+  /** The rows of calls between services, by `caller>service`. */
   readonly edges: RowsByKey<CallEdgeRow>;
-  /** By time and text. */
+  /** The chart annotations, by their time and text. */
   readonly marks: RowsByKey<ChartAnnotation>;
 }
 

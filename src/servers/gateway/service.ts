@@ -25,9 +25,9 @@ import { type CrossWorkerState, createCrossWorkerState } from './workers/sharing
 import { WorkerMetrics } from './workers/worker-metrics.ts';
 import { GatewayWorkerPool } from './workers/workers.ts';
 
-/** Keeps revocations outside the gateway, for other copies of it and across restarts. */
+/** Stores revocations outside the gateway, so that its other instances see them and they survive restarts. */
 export interface RevocationStore {
-  /** Resolves when the other copies have had time to read the revocation. */
+  /** Resolves when the other gateway instances have had time to read the revocation. */
   add(user: string, untilMs: number): Promise<void>;
   /** Resolves when the stored revocations have been passed to `apply`. Later ones follow. */
   follow(apply: (user: string, untilMs: number) => void): Promise<void>;

@@ -45,7 +45,8 @@ export async function defineProcessGateway(options: FrontOptions): Promise<Servi
     },
   );
 
-  // A separate service sees all copies as one gateway, so they must sign with one key.
+  // A service that runs separately sees all `holdfast serve` processes as one gateway, so they must sign with
+  // one key.
   const [, ...otherKeys] = acceptedKeys(clusterKey) ?? [];
   const keys = new KeySet([
     await deriveSigningKey(clusterKey),

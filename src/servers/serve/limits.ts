@@ -1,11 +1,17 @@
-/** Bounds and intervals of what the copies of a process share through their database. */
+/**
+ * Limits and intervals for the state that several `holdfast serve` processes share through their database.
+ */
 export const limits = {
-  /** How often a copy looks for revocations. The copy that stores one responds after two such intervals. */
+  /**
+   * How often a process polls for revocations. The process that stores one responds after two such intervals.
+   */
   revocationPollMs: 200,
   /** The number of revocations that are stored, which equals the number that a gateway keeps in memory. */
   revocationsKept: 65_536,
 
-  /** How often a copy with watchers looks for notifications, without and with PostgreSQL's signals. */
+  /**
+   * How often a process with watchers polls for notifications, without and with PostgreSQL's LISTEN/NOTIFY.
+   */
   notificationPollMs: 100,
   signalledNotificationPollMs: 1_000,
   /** A notification is deleted after this long. */

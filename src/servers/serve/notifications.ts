@@ -15,8 +15,9 @@ interface Watched {
 const signalTopic = 'notifications';
 
 /**
- * Carries notifications between copies. A topic has one row, and each notification gives it a new token. A
- * copy reads the rows of the topics that it watches, and wakes the watchers of those that have changed.
+ * Carries notifications between `holdfast serve` processes through the database. A topic has one row, and
+ * each notification gives it a new token. A process reads the rows of the topics that it watches, and wakes
+ * the watchers of those that have changed.
  */
 export class StoredNotifications {
   readonly #tables: CoordinationTables;
@@ -73,7 +74,7 @@ export class StoredNotifications {
     const token = Buffer.from(random.bytes(9)).toString('base64url');
     const sentMs = Math.floor(clock.wallMs());
 
-    // All copies write rows in the same order, which avoids deadlocks.
+    // All processes write rows in the same order, which avoids deadlocks.
     await database
       .insertInto('holdfast_notifications')
       .values(topics.toSorted().map((topic) => ({ topic, token, sent_ms: sentMs })))

@@ -204,7 +204,10 @@ export class ServedProcess {
     if (this.#plan.hasRoutes) directory.add(this.#front);
   }
 
-  /** The shared tables are in PostgreSQL if any service is, since copies may then be on several hosts. */
+  /**
+   * The shared tables are in PostgreSQL if any service uses it, since the `holdfast serve` processes may then
+   * be on several hosts.
+   */
   #sharedVariables(): Variables {
     if (this.#options.databaseFor !== undefined) return { HOLDFAST_DATA: ':memory:' };
 

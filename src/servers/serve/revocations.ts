@@ -5,7 +5,10 @@ import { limits } from './limits.ts';
 
 type Apply = (user: string, untilMs: number) => void;
 
-/** Keeps revocations in the database, where every copy finds them, also one that starts later. */
+/**
+ * Stores revocations in the database, where every `holdfast serve` process finds them, including one that
+ * starts later.
+ */
 export class StoredRevocations implements RevocationStore {
   readonly #tables: CoordinationTables;
   #lastNumber = 0;

@@ -50,7 +50,7 @@ export function encodeInvalidation(number: number, keys: readonly string[]): Uin
   return writer.take();
 }
 
-/** Throws `MalformedBytes` for invalid input, as does the next function. */
+/** Throws `MalformedBytes` for invalid input, as does `decodeInvalidation`. */
 export function decodeNumber(payload: Uint8Array): number {
   const reader = new ByteReader(payload);
   const number = reader.varint();

@@ -102,8 +102,8 @@ export const limits = {
   keyCharactersMax: 1_024,
   valueCharactersMax: 1_100_000,
   /**
-   * Tombstones that remain although all members are present force a new round of claims after this long, with
-   * exponential backoff.
+   * If tombstones remain although all members are present, a replica announces again what it has applied
+   * after this long, with exponential backoff.
    */
   nudgeMs: 15_000,
   nudgeMsMax: 900_000,

@@ -4,8 +4,8 @@ import { limits } from './limits.ts';
 import { readDots, writeDots } from './wire.ts';
 
 /**
- * A client carries a token from each response to its next request. It is a sparse version vector, as opaque
- * base64url text. Version byte, then the shard groups it covers, each with its dots.
+ * A client carries a causal token from each response to its next request. It is a sparse version vector, as
+ * opaque base64url text: a version byte, and then each shard group with its record ids (origin and sequence).
  */
 const tokenVersion = 1;
 const writer = new ByteWriter();

@@ -8,8 +8,8 @@ export interface Queryable {
 }
 
 /**
- * @internal Returns the access through which the platform uses its own tables. Its statements run in the same
- * transaction as those of `from`, but without the application's plugins, role and search path.
+ * @internal Returns the Kysely instance through which the platform uses its own tables. Its statements run in
+ * the same transaction as those of `from`, but without the application's plugins, role and `search_path`.
  */
 export function bookkeeping<Tables = AnyTables>(
   from: Queryable,

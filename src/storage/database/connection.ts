@@ -122,7 +122,7 @@ export class KyselyConnection implements DatabaseConnection {
       const result = await this.#send(statement, (bound) => session.query(bound));
       if (changesSchema(name) && !this.#options.skipsCatalog) {
         this.#tablesBefore ??= this.#options.catalog.tables;
-        // All handlers share the catalog, so it must not follow the search path of one.
+        // All handlers share the column catalog, so it must not depend on one handler's `search_path`.
         const bookkeeping = this.#options.kind === 'migration' ? undefined : 'ordinary';
         await this.#options.catalog.load((select) => session.query({ ...select, bookkeeping }));
       }

@@ -20,7 +20,10 @@ export class ConflictThrottles {
     this.#clock = clock;
   }
 
-  /** Returns at once for a kind without recent conflicts. The caller must end the turn exactly once. */
+  /**
+   * Waits until the throttle admits a transaction of this kind, which is immediate if the kind has had no
+   * recent conflicts. The caller must call the returned function exactly once.
+   */
   takeTurn(kind: () => string): EndThrottleTurn | Promise<EndThrottleTurn> {
     const throttle = this.isThrottled(kind) ? this.#throttles.get(kind()) : undefined;
     if (throttle !== undefined) return throttle.takeTurn();

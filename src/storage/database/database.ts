@@ -159,7 +159,10 @@ export class Database<Tables> extends Kysely<Tables> {
     return this.#options.telemetry.statements.slowest();
   }
 
-  /** @internal Undefined on SQLite. */
+  /**
+   * @internal The wake-up signals between instances, which use PostgreSQL's LISTEN/NOTIFY. Undefined on
+   * SQLite.
+   */
   get signals(): InstanceWakeSignals | undefined {
     return this.#options.engine.signals;
   }

@@ -78,7 +78,7 @@ export interface DatabaseEngine {
  * replace it.
  */
 export interface InstanceWakeSignals {
-  /** Whether signals arrive at present. */
+  /** Whether wake-up signals from other instances (LISTEN/NOTIFY) are currently being received. */
   isListening(): boolean;
   listen(topic: string, receive: () => void): void;
   send(topic: string): void;

@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 export class DatabaseUnavailable extends HoldfastError {
   /** Whether another attempt may succeed at once: after a conflict, a lost connection or a failover. */
   readonly isTransient: boolean;
-  /** Whether the database works, and the transaction lost against another. */
+  /** Whether the database is healthy, and the transaction failed only because it conflicted with another. */
   readonly isConflict: boolean;
 
   constructor(cause: unknown, kind: { readonly isTransient: boolean; readonly isConflict?: boolean }) {
@@ -72,6 +72,6 @@ export function addStatementToError(failure: unknown, { sql, parameters }: SqlSt
   Object.defineProperty(error, 'cause', { value: cause, configurable: true, writable: true });
 }
 
-/** Whether a transaction has lost against another one. */
+/** Whether a transaction failed because it conflicted with another one. */
 export const isConflict = (error: unknown): boolean =>
   isTransientFailure(error) && error.isConflict === true;

@@ -99,7 +99,7 @@ export const limits = {
   /** A connection discards its prepared statements when it has this many, or when they are this old. */
   preparedMax: 200,
   preparedMs: 5_000,
-  /** The least time between two signals of one instance. It doubles while they keep coming. */
+  /** The minimum interval between two NOTIFY signals of one instance. It doubles while they keep coming. */
   signalMs: 5,
   signalMsMax: 20,
   /** How often a connection checks whether a response is overdue. */

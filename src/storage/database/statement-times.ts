@@ -63,7 +63,10 @@ export class StatementTimer {
     entry.quietUntilMs = nowMs + limits.slowQueryQuietMs;
   }
 
-  /** The platform's own statements are left out, since they would hide those that can be changed. */
+  /**
+   * The platform's own statements are left out, since they would hide the application's, which its developer
+   * can change.
+   */
   slowest(): StatementTimes[] {
     const entries = [...this.#byShape.values()]
       .filter(({ statement }) => !usesPlatformTables(statement) && !historyOrCatalog.test(statement))

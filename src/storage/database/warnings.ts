@@ -6,7 +6,7 @@ export type WarnOnce = (text: string, statement?: string) => void;
 
 const warnedWithoutLog = new Set<string>();
 
-/** A script has no log, and gets process warnings. */
+/** Without a logger, as in a script, the problems are emitted as process warnings. */
 export function createWarnOnce(log: Logger | undefined): WarnOnce {
   const warned = log === undefined ? warnedWithoutLog : new Set<string>();
   return (text, sql) => {

@@ -15,10 +15,9 @@ export interface AppendsOptions {
 }
 
 /**
- * Connects a core to the journal. A core relies on its appends, so records that the journal refuses for lack
- * of capacity wait here, in order, and the core is signalled to accept no more work. Records that become
- * durable together are reported together.
- * @internal
+ * Connects a protocol's state machine (its core) to the journal. The core relies on its appends, so records
+ * that the journal refuses for lack of capacity wait here, in order, and the core is signalled to accept no
+ * more work. Records that become durable together are reported together. @internal
  */
 export class AppendQueue {
   readonly #options: AppendsOptions;

@@ -13,7 +13,10 @@ export const limits = {
   zeroBytesMax: 1024 * 1024,
   /** Size of one read during recovery, unless a record is larger. */
   readBytes: 1024 * 1024,
-  /** Bytes of a snapshot that are read from its source and written before yielding to other work. */
+  /**
+   * The bytes of a snapshot that are read from its source and written in one event-loop turn, before other
+   * work gets to run.
+   */
   snapshotTurnBytes: 256 * 1024,
   /**
    * First delay before a full disk is retried. For a segment it doubles with each attempt, up to the maximum.

@@ -21,9 +21,9 @@ export function quarantineFileName(name: string, turn: number): string {
 }
 
 export interface JournalFileListing {
-  /** Numbers, in order. */
+  /** The numbers of the segments, in order. */
   readonly segments: readonly number[];
-  /** Positions, in order. */
+  /** The positions of the snapshots, in order. */
   readonly snapshots: readonly number[];
   readonly temporaries: readonly string[];
   readonly asides: readonly { readonly name: string; readonly turn: number }[];

@@ -34,7 +34,7 @@ export class SegmentIndex {
     this.#end = position;
   }
 
-  /** Whether the oldest retained snapshot covers all records before `position`. */
+  /** Whether the oldest retained snapshot includes all records before `position`. */
   covers(position: number, olderSnapshots: number): boolean {
     return (this.#snapshots.at(-1 - olderSnapshots) ?? -1) >= position;
   }

@@ -82,7 +82,7 @@ function stopIfGivenUp(plan: SnapshotPlan): void {
   if (reason !== undefined) throw new DiskStepFailure(reason);
 }
 
-/** Bytes of a snapshot that are written in one turn. */
+/** The bytes of a snapshot that are written in one event-loop turn. */
 class SnapshotPart {
   #bytes = new Uint8Array(limits.snapshotTurnBytes + blockBytes);
   #view = new DataView(this.#bytes.buffer);

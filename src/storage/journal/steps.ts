@@ -9,7 +9,7 @@ type Operation = (done: Done<unknown>) => void;
  */
 export type DiskSteps<T> = Generator<Operation, T, DiskOutcome<unknown>>;
 
-/** Thrown inside a `DiskSteps` generator when a disk operation fails. `run` always catches it. */
+/** Thrown inside a `DiskSteps` generator when a disk operation fails. `runDiskSteps` always catches it. */
 export class DiskStepFailure extends Error {
   override readonly name = 'StepFailure';
   readonly failure: DiskFailure;

@@ -21,12 +21,15 @@ export const limits = {
    * vote takes longer than an election, each election would replace the previous one before it completes.
    */
   candidaciesAtOnce: 2,
-  /** Maximum number of those doublings. */
+  /** The maximum number of times that the election timeout is doubled after failed elections. */
   candidacyDoublingsMax: 4,
 
   /** Leadership is transferred to a voter with a higher id once it has kept up for this long. */
   steadyMs: 3_000,
-  /** Interval at which the leader checks for such a voter. */
+  /**
+   * The interval at which the leader checks for a voter with a higher id, to which it could transfer
+   * leadership.
+   */
   preferenceEveryMs: 1_000,
   /** A leadership transfer is abandoned after `electionMs`, and retried after this long. */
   handoverRetryMs: 10_000,
@@ -36,7 +39,10 @@ export const limits = {
    * until all have responded.
    */
   recallEveryMs: 200,
-  /** The longest that a member with an intact disk waits for those responses. */
+  /**
+   * The longest that a starting member with an intact disk waits for the other members' responses to its
+   * recovery request.
+   */
   recallPatienceMs: 500,
   /**
    * How long a member with an empty disk waits for the remaining members, when a majority has responded and

@@ -30,7 +30,7 @@ export class SimulatedDatabases {
     this.#sqlite = world.universe.spawn({ name: sqliteProcess, env: {} });
   }
 
-  /** Takes the place of `engines.open` in a simulated process. */
+  /** Takes the place of `engineFactory.open` in a simulated process. */
   async open(process: VirtualProcess, open: Open, ...[place, options]: Opened): Promise<DatabaseEngine> {
     const service = process.env.HOLDFAST_SERVICE;
     if (service !== undefined && !this.#firstOpened.has(service))

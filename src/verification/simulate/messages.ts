@@ -18,7 +18,7 @@ export interface LoggedNetworkMessage {
 type Protocol = 'http' | 'link' | 'HTTP/2' | 'WebSocket' | 'TCP';
 
 const background = /^\w+ \/(_holdfast\/(events|coordinator)|health|ready)/;
-/** The frame types of `network/link/wire.ts` that carry something of the application. */
+/** The frame types of `network/link/wire.ts` that carry application data. */
 const frames = { message: 17, request: 18, response: 19, streamOpen: 21, streamData: 22, streamEnd: 23 };
 
 /** Splits the bytes of one connection into messages. A process writes a message's head in one event. */

@@ -1,10 +1,10 @@
 /** A place in the work of a process at which it can be held, stalled or crashed. */
 export interface FaultPoint {
-  /** A `request` goes to an outside API. A write that changed no row is a `read`. */
+  /** A `request` goes to an external API. A write that changed no row is a `read`. */
   readonly kind: 'read' | 'commit' | 'request';
   /** Whether the point is before or after the action. A read has only an `after` point. */
   readonly phase: 'before' | 'after';
-  /** The tables that were read or written, or the host of the outside API. */
+  /** The tables that were read or written, or the host of the external API. */
   readonly tables: readonly string[];
   /** The statements, for the report. */
   readonly detail?: string | undefined;
@@ -21,13 +21,13 @@ export interface FaultPoint {
   readonly site?: string | undefined;
 }
 
-/** For example `after reading vouchers`. */
+/** Describes a fault point, for example as `after reading vouchers`. */
 export function describeFaultPoint({ kind, phase, tables }: FaultPoint): string {
   const action = { read: 'reading', commit: 'a commit to', request: 'a request to' }[kind];
   return `${phase} ${action} ${tables.join(', ')}`;
 }
 
-/** A statement in the `detail` of a point. */
+/** Formats a statement for the `detail` of a fault point. */
 export function describeStatement(statement: {
   readonly sql: string;
   readonly parameters: readonly unknown[];
@@ -84,7 +84,7 @@ export function applicationCallSite(): string | undefined {
   return caller === undefined ? inner : `${inner} from ${caller}`;
 }
 
-/** Whether a point concerns only the platform's own tables. */
+/** Whether a fault point concerns only the platform's own tables. */
 export const touchesOnlyPlatformTables = ({ tables }: FaultPoint): boolean => tables.every(isPlatformTable);
 
 export const isApplicationCommit = (point: FaultPoint): boolean =>

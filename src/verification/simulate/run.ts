@@ -121,7 +121,7 @@ export class SimulationRun {
     world.story.splice(0, Number.POSITIVE_INFINITY, ...world.story.filter(({ type }) => type === 'note'));
   }
 
-  /** Runs the world until `work`, which runs in the client's process, has settled. */
+  /** Runs the simulation until `work`, which runs in the client's process, has settled. */
   inClient<T>(what: string, work: () => T | Promise<T>): Promise<T> {
     return this.world.complete(this.client, what, work);
   }

@@ -49,7 +49,7 @@ export interface ScenarioSettings {
    * values for fields of the same name, and are made as its `callers`, a list of `Caller`.
    */
   readonly setup?: ((simulated: Simulated) => unknown) | undefined;
-  /** What exploration does not compare: `[service.]table[.column]`, or an outside host. */
+  /** What exploration does not compare: `[service.]table[.column]`, or the host of an external API. */
   readonly ignore?: readonly string[] | undefined;
   /** The findings that are accepted as intended behaviour, by id, each with the reason. */
   readonly accept?: Readonly<Record<string, string>> | undefined;

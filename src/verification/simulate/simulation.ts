@@ -55,7 +55,7 @@ export interface ReplayTarget {
 export interface SimulationSettings {
   /** The URL of a PostgreSQL server. Without it the services use SQLite. */
   readonly postgres?: string | undefined;
-  /** Where the page of a failure is written. */
+  /** The folder to which the HTML report of a failure is written. */
   readonly reportFolder: string;
   /** Returns the sentence that says how to replay a failure. */
   replay(replayed: ReplayTarget): string;
@@ -228,7 +228,7 @@ export class Simulation {
     }
   }
 
-  /** Runs the workload undisturbed, and returns its calls. */
+  /** Runs the workload without faults, and returns its calls. */
   async #record(seed: number): Promise<CallSource> {
     const run = await this.#startForExploration(seed);
     const record = async (): Promise<CallSource> => {

@@ -58,11 +58,14 @@ export class RunFaultsAndLog {
   readonly lastSenders = new Map<string, VirtualProcess>();
   /** Whether to record each fault point's source line (`site`), which is too slow to do in every run. */
   needsSites = false;
-  /** Lets the explorer see each point, and hold the work there until the promise resolves. */
+  /** Lets the explorer observe each fault point, and pause the work there until the promise resolves. */
   onPoint: ((process: VirtualProcess, point: FaultPoint) => Promise<void> | undefined) | undefined;
-  /** Set by the explorer at the point before a commit or an outside request, to make that one fail. */
+  /**
+   * The explorer sets this at the fault point before a commit or a request to an external API, to make that
+   * commit or request fail.
+   */
   forcedFailure: 'rollback' | 'lost' | '400' | '500' | undefined;
-  /** Counts the points at which something may have been written. */
+  /** Counts the fault points at which something may have been written. */
   writeCount = 0;
   /** Whether anything but a migration has written to an application's table. */
   hasApplicationWrites = false;
@@ -85,7 +88,7 @@ export class RunFaultsAndLog {
     const prng = new Prng(seed);
     const drawn = faultKinds.map((kind) => {
       const chance = prng.chance(0.5) ? 0.005 * 30 ** prng.fraction() : 0;
-      // Calls to outside APIs are few and can fail in many ways, so their faults are more frequent.
+      // Calls to external APIs are few and can fail in many ways, so their faults are more frequent.
       return [kind, kinds.includes(kind) ? chance * (kind === 'external' ? 5 : 1) : 0] as const;
     });
     this.#chances = new Map(drawn);
@@ -134,8 +137,8 @@ export class RunFaultsAndLog {
   }
 
   /**
-   * Reports that a process has reached a point. Its work must wait for the promise, if there is one. The
-   * process may have crashed or be paused afterwards.
+   * Reports that a process has reached a fault point. Its work must wait for the promise, if there is one.
+   * The process may have crashed or be paused afterwards.
    */
   reach(process: VirtualProcess, point: FaultPoint): Promise<void> | undefined {
     const { kind, phase, tables, detail, site } = point;
@@ -231,7 +234,7 @@ export class RunFaultsAndLog {
     this.traceHash = crc32(data, (this.traceHash + this.nowMs * 1_000) >>> 0);
   }
 
-  /** Runs the world until `work`, which is started in `process`, has settled. */
+  /** Runs the simulation until `work`, which is started in `process`, has settled. */
   async complete<T>(
     process: VirtualProcess,
     what: string,

@@ -47,7 +47,7 @@ export class LinkTable {
     return partition;
   }
 
-  /** Ends all partitions and clogs. */
+  /** Ends all partitions, and all clogs (periods in which a link holds its packets back). */
   heal(): void {
     for (const partition of [...this.#partitions]) partition.mend();
     for (const row of this.#links) {

@@ -2,8 +2,8 @@ import { assert, Heap } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 /**
- * The owner of events: a process, a machine or the world. Its events never run after it has ended, and wait
- * in order while it is paused.
+ * The owner of events: a process, a machine or the simulation itself. Its events never run after it has
+ * ended, and wait in order while it is paused.
  */
 export class EventOwner {
   #alive = true;

@@ -58,7 +58,7 @@ export function deriveSeed(seed: number, purpose: string): number {
 
 /** Records a host's events at the current virtual time. */
 export interface TraceRecorder {
-  /** `host` is empty for the world itself. */
+  /** `host` is empty for an event of the simulation itself. */
   record(host: string, kind: string, details: string): void;
 }
 

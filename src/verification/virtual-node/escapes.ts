@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { VirtualProcess } from './process.ts';
 
-/** Holdfast's `src` or `dist`. */
+/** The URL of Holdfast's `src` or `dist` folder. */
 export const platformUrl = new URL('../../', import.meta.url).href;
 
 const socket = ['used the real network', 'use TCP, with a stand-in in `externals`'] as const;

@@ -19,7 +19,7 @@ export interface IsolatedMachine {
 
 export interface ProcessOptions {
   readonly machine?: IsolatedMachine | undefined;
-  /** What `process.cwd()` returns without a machine; the real folder by default. */
+  /** What `process.cwd()` returns if the process has no `IsolatedMachine`. The default is the real folder. */
   readonly workingFolder?: string | undefined;
   readonly name: string;
   readonly env: Environment;
@@ -77,7 +77,7 @@ export class VirtualProcess implements VirtualThread {
   clockErrorMs = 0;
   /** When it last wrote to a connection. */
   lastSentMs = 0;
-  /** Whether a connection that it opened has been reset. */
+  /** Whether a connection that this process opened has been reset. */
   hasLostConnection = false;
   /** Whether the process uses HTTP/2, whose native code needs turns of the real event loop. */
   usesHttp2 = false;

@@ -8,7 +8,7 @@ export const limits = {
   /** A batch is loaded once it has this many rows, or has been extracted for this long. */
   batchRowsMax: 50_000,
   batchMs: 2_000,
-  /** Messages in one part of a rebuild, on average. */
+  /** The average number of messages in one chunk of a rebuild of the report tables. */
   rebuildRowsMax: 200_000,
   /** Rows in one response of an export endpoint. Reading them blocks a SQLite source. */
   pageRowsMax: 5_000,

@@ -152,7 +152,8 @@ export class Warehouse {
             OVER (ORDER BY chat_id) AS part FROM dim_chat
         ) GROUP BY part ORDER BY part`,
       );
-      // Appointments are recomputed with the first part, which therefore runs even if there are no chats.
+      // Appointments are recomputed with the first chunk of the rebuild, which therefore runs even if there
+      // are no chats.
       for (const [index, { first, last }] of (parts.length > 0
         ? parts
         : [{ first: 0, last: 0 }]

@@ -59,7 +59,7 @@ function followingOf(gateway: string, { changes, gateways, clock }: Parts): Foll
       return changes.next(life === notifiedIncarnation ? after : 0, signal);
     },
     async take(changed) {
-      // Older revocations are skipped, because the tokens that they cover have expired.
+      // Older revocations are skipped, because the tokens that they revoke have expired.
       const sinceMs = clock.wallMs() - limits.tokenLifetimeMs;
       for (const { id, untilMs } of changed)
         if (untilMs > sinceMs) await gateways.revoke(gateway, id, untilMs);

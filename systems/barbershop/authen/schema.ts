@@ -52,8 +52,9 @@ export const migrations: Migrations<Tables> = [
     'UPDATE changes SET until_ms = at_ms',
   ],
   [
-    // `usernameKey(username)`. Not unique: accounts from before this column may share a key. Null until
-    // `Users.fillKeys` has seen a row that a program without the column inserted.
+    // The column holds `usernameKey(username)`. It is not unique, because accounts from before this column
+    // may share a key. It is null until `UserRepository.fillKeys` has seen a row that a program without the
+    // column inserted.
     'ALTER TABLE users ADD COLUMN username_key TEXT',
     'CREATE INDEX users_by_username_key ON users (username_key)',
   ],

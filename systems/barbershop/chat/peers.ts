@@ -18,7 +18,7 @@ const cacheRequest = 1;
 interface PeerTargets {
   readonly rooms: ChatRoomRegistry;
   readonly presence: PresenceTracker;
-  /** This instance's part of the cache of users. */
+  /** This instance's shard of the user cache. */
   readonly ownShard: Shard;
 }
 
@@ -136,7 +136,10 @@ export class ChatPeerLinks {
     this.#broadcast(peerMessageKinds.notice, encodePeerNotice({ chat: chatId, text }));
   }
 
-  /** Sends a frame to live members, except the user who caused it. */
+  /**
+   * Sends a frame to the members whose clients have asked for live events (presence, typing and read marks),
+   * except the user who caused it.
+   */
   broadcastLive(chatId: number, frame: Buffer, causeId?: number): void {
     this.#rooms.broadcastLive(chatId, frame, causeId);
     this.#broadcast(

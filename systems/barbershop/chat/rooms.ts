@@ -41,7 +41,10 @@ export class ChatRoomRegistry {
     for (const member of this.#rooms.get(chatId)?.members ?? []) member.say(frame);
   }
 
-  /** Sends a frame to live members only, except the user who caused it. */
+  /**
+   * Sends a frame only to the members whose clients have asked for live events (presence, typing and read
+   * marks), except the user who caused it.
+   */
   broadcastLive(chatId: number, frame: Buffer, causeId?: number): void {
     for (const member of this.#rooms.get(chatId)?.members ?? []) {
       if (member.isLive && member.userId !== causeId) member.say(frame);

@@ -5,7 +5,7 @@ import { type CommandArguments, defineCommand } from './define.ts';
 import { type ReplicaRequest, type ReplicaResponse, reportRefusal, sendToReplica } from './request.ts';
 import { forgetToken, readToken, saveToken } from './token-file.ts';
 
-/** `holdfast kvs put greeting '"hello"'` */
+/** The command `holdfast kvs put greeting '"hello"'`, which stores a JSON value under a key. */
 export const putCommand = defineCommand({
   name: 'put',
   summary: 'store a value: JSON, or else a literal string',

@@ -10,7 +10,7 @@ export interface ReplicaResponse {
 }
 
 export interface ReplicaRequest {
-  /** `host:port` */
+  /** The replica's `host:port`. */
   readonly address: string;
   readonly method: Method;
   readonly key: string;

@@ -44,7 +44,7 @@ export class Catalog {
   readonly #parts: CatalogDependencies;
   /** The stock that readers see, which excludes entries that are not durable yet. */
   readonly #visible: Stock;
-  /** Durable entries that become visible at the end of this turn. */
+  /** Durable entries that become visible at the end of this event-loop turn. */
   #durable: LedgerEntry[] = [];
   #appended = 0;
   #visibleEntries = 0;

@@ -33,6 +33,6 @@ export const limits = {
   journalBytesMin: 4 * 1024 * 1024,
   /** Delay before a failed snapshot is retried. */
   snapshotRetryMs: 30_000,
-  /** Verdicts in one part of a snapshot. */
+  /** The number of reservation outcomes in one chunk of a snapshot. */
   partVerdicts: 1_000,
 } as const;

@@ -4,7 +4,10 @@ export const limits = {
   clientsMax: 1_000,
   requests: 1_000,
   requestsMax: 1_000_000,
-  /** Maximum lookups across all clients and parts. Their results stay in memory until they are checked. */
+  /**
+   * The maximum number of lookups across all clients and phases of a load run. Their results stay in memory
+   * until they are checked.
+   */
   lookupsMax: 5_000_000,
   rateMax: 100_000,
   secondsMax: 3_600,
@@ -18,7 +21,10 @@ export const limits = {
   drillQuantity: 3,
   partsMax: 20,
 
-  /** Unmeasured lookups before each part, which open connections and warm up the JIT. */
+  /**
+   * The number of unmeasured lookups before each phase of a load run, which open connections and warm up the
+   * JIT.
+   */
   warmUpLookups: 200,
   /** The timeout of a response. It exceeds the 10 s that a purchase may take before it fails. */
   responseTimeoutMs: 15_000,

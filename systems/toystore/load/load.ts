@@ -14,7 +14,7 @@ import type { LoadSettings } from './settings.ts';
 import { StoreClient } from './store-client.ts';
 
 /**
- * Runs the load part by part, and checks the clients' observations against each other and against the
+ * Runs the load phase by phase, and checks the clients' observations against each other and against the
  * replicas' final logs. Throws `unavailable` if it cannot start.
  */
 export async function runLoad(context: LoadContext, settings: LoadSettings): Promise<LoadResults> {
@@ -60,7 +60,7 @@ interface PartPlan {
   readonly chance: number;
   readonly frontEnd: FrontEnd;
   readonly clientHistory: ClientHistory;
-  /** The position of this part, and the number of all parts. */
+  /** The index of this phase of the load run, and the number of all phases. */
   readonly index: number;
   readonly count: number;
 }

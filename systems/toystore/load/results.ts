@@ -4,7 +4,7 @@ import type { ViolationCounter } from './history.ts';
 import type { ReplicaKill } from './killer.ts';
 import type { LatencySummary } from './samples.ts';
 
-/** One part of a load run, with a fixed order probability and front end. */
+/** One phase of a load run, with a fixed order probability and front end. */
 export interface LoadPhase extends CustomerLatencies {
   readonly chance: number;
   readonly cache: CacheMode;

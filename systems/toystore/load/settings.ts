@@ -4,10 +4,12 @@ import { limits } from './limits.ts';
 
 /** The options of `holdfast load toystore`. */
 export interface LoadSettings {
-  /** The probabilities of an order after a lookup. Each is measured as a separate part. */
+  /** The probabilities of an order after a lookup. Each is measured in a separate phase of the run. */
   readonly chances: readonly number[];
   readonly clients: number;
-  /** Lookups per client in each part. If undefined, only the duration limits them. */
+  /**
+   * The number of lookups per client in each phase of the run. If undefined, only the duration limits them.
+   */
   readonly requests: number | undefined;
   readonly seconds: number | undefined;
   /** Lookups per second across all clients. If undefined, each starts when the previous one ends. */

@@ -5,7 +5,7 @@ import type { LatencySummary } from './samples.ts';
 const columns = ['count', 'avg ms', 'p50 ms', 'p99 ms'] as const;
 const cellWidth = 8;
 
-/** Formats the results as three lines per part, which fit an 80-column terminal. */
+/** Formats the results as three lines per phase of the run, which fit an 80-column terminal. */
 export function resultsTable(parts: readonly LoadPhase[]): readonly string[] {
   const head = line('p', 'cache', '', columns);
   const isCompared = parts.some(({ cache }) => cache === 'off');

@@ -48,7 +48,7 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
   };
 }
 
-/** Returns undefined if the response is not a verdict, so that the call has to be retried. */
+/** Returns undefined if the response is not a definite outcome, so that the call has to be retried. */
 function verdictOf({ status }: CallResponse, isRelease: boolean): CatalogResult | undefined {
   if (isRelease) return status === 200 ? { kind: 'released' } : undefined;
   switch (status) {

@@ -34,13 +34,13 @@ export const limits = {
   /** Maximum length of a product name. No product has a longer one. */
   nameCharactersMax: 1_000,
 
-  /** Orders in one memory page, and in one part of a snapshot. */
+  /** The number of orders in one memory page, and in one chunk of a snapshot. */
   pageOrders: 4_096,
   /** The number of latest orders that are deduplicated by Idempotency-Key, plus up to one page. */
   keysKept: 1_000_000,
   /** The initial size of the key table, which must be a power of two. */
   keyPlacesMin: 1_024,
-  /** Requests or product names in one part of a snapshot. */
+  /** The number of requests or product names in one chunk of a snapshot. */
   partRecords: 100,
 
   /** Orders in one chunk of a streamed list. */

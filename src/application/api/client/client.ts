@@ -46,7 +46,8 @@ export function createClient<A extends Api>(
     const { timeoutMs = operation.timeoutMs } = options;
     const user = options.user && encodeUser(api, options.user);
 
-    // A spread is avoided here: adding fields to a spread copy makes V8 create a hidden class for each call.
+    // Object spread is avoided here, because adding fields to a spread copy makes V8 create a hidden class
+    // for each call.
     const headers: Record<string, string> = Object.assign({}, request.headers);
     if (options.cookies !== undefined) headers.cookie = encodeCookies(options.cookies);
     if (user !== undefined) headers[userHeader] = user;

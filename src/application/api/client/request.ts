@@ -12,7 +12,7 @@ interface Encoded {
   /** The path with its query. */
   readonly path: string;
   readonly json?: unknown;
-  /** In place of `json`, if the input has files. */
+  /** The request body as a form. It is set instead of `json` if the input has files. */
   readonly form?: FormData;
 }
 

@@ -135,7 +135,10 @@ export class IdempotencyStore {
     });
   }
 
-  /** A failure is stored too. Otherwise a delayed duplicate could succeed after the caller has seen it. */
+  /**
+   * A declared failure is stored like a success. Otherwise a delayed duplicate could succeed after the caller
+   * has seen the failure.
+   */
   async #storeFailure(
     entry: IdempotencyEntry,
     failure: Promise<EndpointResponse>,

@@ -1,4 +1,4 @@
-// For code that generates inputs from contracts.
+// These exports are for code that generates inputs from contracts.
 export {
   isFileSchema,
   type JsonSchema,

@@ -22,7 +22,7 @@ export interface OperationRequest {
   readonly rawBody?: Buffer | undefined;
 }
 
-/** What `authenticate` gets. */
+/** The request that a service's `authenticate` function receives. */
 export interface AuthenticationRequest extends OperationRequest {
   /** The operation's entry in the contract. */
   readonly operation: Operation & { readonly name: string };

@@ -7,5 +7,8 @@ const streams = new WeakMap<AbortSignal, () => void>();
 export const onMarkedAsFeed = (signal: AbortSignal, listener: () => void): void =>
   void streams.set(signal, listener);
 
-/** Does nothing for a signal that is not a stream's. */
+/**
+ * Marks the stream that owns `signal` as a feed, which a draining service ends at once. It does nothing for
+ * any other signal.
+ */
 export const markAsFeed = (signal: AbortSignal): void => streams.get(signal)?.();

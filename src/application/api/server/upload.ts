@@ -25,7 +25,7 @@ export interface Upload {
   bytes(): Promise<Buffer>;
 }
 
-/** How files of common types begin. */
+/** The magic bytes at the start of files of common media types. */
 const signatures: Readonly<Record<string, RegExp>> = {
   'image/png': /^\x89PNG\r\n/,
   'image/jpeg': /^\xff\xd8\xff/,

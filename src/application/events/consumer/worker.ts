@@ -122,7 +122,10 @@ export class PartitionWorker {
     return progress.hasBlockedKeys ? this.#store.load() : { ...cursor, row: progress.row };
   }
 
-  /** Handles one batch of a page, and parks the event at which it failed. */
+  /**
+   * Handles the next batch of events from a fetched page. If an event fails, it is parked (stored for a later
+   * retry).
+   */
   async #deliverNext(progress: PageCursorAdvancer): Promise<void> {
     const events = progress.deliverable();
     const { count, failure } = await this.#delivery.deliver(events, (tx, handledCount) =>

@@ -228,7 +228,7 @@ export class EventLog {
 type Row = Omit<StoredEvent, 'id'> & { readonly uid: string | null };
 type BatchRow = Omit<Row, 'payload'> & { readonly hash: number; readonly payload: string | null };
 
-/** The events that one transaction has given positions to. A large payload is left out. */
+/** The events that one transaction has assigned log positions to. Large payloads are omitted. */
 export interface NumberedEvents {
   readonly before: { readonly head: number; readonly mark: string };
   readonly rows: readonly BatchRow[];

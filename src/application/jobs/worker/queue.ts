@@ -28,14 +28,20 @@ interface EndedAttempt {
 }
 
 interface RoundResult {
-  /** When the next delayed job is due. It is infinite if there is none, or if the round did not check. */
+  /**
+   * When the next delayed job is due. It is infinite if there is none, or if this call of `round` did not
+   * check.
+   */
   readonly nextDueMs: number;
   readonly claimed: JobClaimResult | undefined;
 }
 
 const isSuspect = ({ interruptions }: ClaimedJob): boolean => interruptions >= limits.suspectAfter;
 
-/** What one instance knows of a queue. A round records outcomes and claims jobs in one transaction. */
+/**
+ * One instance's state for a queue. Each call of `round` stores the outcomes of ended attempts and claims
+ * further jobs, usually in one transaction.
+ */
 export class JobQueue {
   readonly plan: QueuePlan;
   /** By id: the attempts whose jobs this instance owns, until their outcome is stored. */
@@ -70,7 +76,10 @@ export class JobQueue {
     if (isHeld && !this.#outcomes.has(attempt)) this.#outcomes.set(attempt, outcome);
   }
 
-  /** Drops an attempt without storing an outcome. That frees a slot, so the next round tries to claim. */
+  /**
+   * Drops an attempt without storing an outcome. That frees a concurrency slot, so the next call of `round`
+   * tries to claim a job.
+   */
   forget(attempt: JobAttempt): void {
     this.#remove(attempt);
     this.hasReady = true;
@@ -101,7 +110,8 @@ export class JobQueue {
     if (isDue) this.dueMs = Number.POSITIVE_INFINITY;
 
     const promoteAndClaim = async (query: RunSql): Promise<RoundResult> => {
-      // Jobs are promoted even if no slot is free, so that priorities and groups apply as soon as one is.
+      // Due jobs are moved from `delayed` to `ready` even if no slot is free, so that priorities and groups
+      // apply as soon as one is.
       const nextDueMs = isDue ? await promoteDueJobs(store, query, plan.name, wallMs()) : Infinity;
       if (owner === undefined) return { nextDueMs, claimed: undefined };
 

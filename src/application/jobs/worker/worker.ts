@@ -209,7 +209,7 @@ export class JobWorker implements Drainable {
     const wasSlow = clock.nowMs() - sentMs > limits.outageMs;
     if (wasSlow) this.#takeover.excuse();
 
-    // While no instance holds a lease, no takeover can be needed, and surveys can be less frequent.
+    // While no instance holds a lease, no takeover can be needed, so the database can be polled less often.
     const isPollRequested = this.#surveyAtMs <= 0;
     if (beats.size === 0 && !isPollRequested) this.#surveyAtMs = sentMs + limits.idlePollMs;
 

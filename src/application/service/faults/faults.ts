@@ -18,7 +18,7 @@ export function addFaultRoutes(
   const options = { onRequest: requireKey };
   app.get(faultsPath, options, () => ({ faults: faults.list() }));
   app.post(faultsPath, options, async (request, reply) => {
-    // Loaded by drills only.
+    // The parser is imported lazily, because only fault drills need it.
     const { parseFault } = await import('./fault-form.ts');
     return reply.code(201).send({ id: faults.inject(parseFault(request.body)) });
   });
@@ -49,7 +49,7 @@ export class PauseGate {
     this.#unsubscribe = faults.onChange(() => this.#release());
   }
 
-  /** Without any fault, this check reads only one boolean. */
+  /** Whether a pause fault is active. While no fault is injected, this check reads only one boolean. */
   get isShut(): boolean {
     return this.#faults.any && this.#faults.paused();
   }

@@ -21,7 +21,7 @@ export function mount(
     for (const url of base === '' ? ['/*'] : [base, `${base}/*`]) {
       scope.all(url, ({ raw }, reply) => {
         const [, path = '', query = ''] = /^([^?]*)(.*)$/s.exec(raw.url as string) ?? [];
-        // Express builds links and redirects from these two.
+        // Express builds links and redirects from `originalUrl` and `baseUrl`.
         const parts = path.split('/');
         Object.assign(raw, { originalUrl: raw.url, baseUrl: parts.slice(0, segmentCount).join('/') });
         raw.url = `/${parts.slice(segmentCount).join('/')}${query}`;

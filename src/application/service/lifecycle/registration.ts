@@ -24,7 +24,7 @@ export class RegistryConnection {
   #stopWaiting: (() => void) | undefined;
   #state: InstanceState = 'starting';
   readonly #env: ServiceEnvironment;
-  /** Set it before `announce`. */
+  /** The metadata that the instance registers with. Set it before calling `announce`. */
   metadata: Instance['metadata'];
   #announcement: Announcement | undefined;
   #service: string | undefined;

@@ -49,9 +49,9 @@ export interface RunningService {
   readonly instance: string;
   readonly host: string;
   readonly port: number;
-  /** `http://127.0.0.1:8080` */
+  /** The base URL, such as `http://127.0.0.1:8080`. */
   readonly address: string;
-  /** What it registers with, besides its address. */
+  /** The metadata that the instance registers with. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   readonly state: InstanceState;
   readonly log: Logger;

@@ -52,7 +52,7 @@ const typedHeaders = { accept: envelopeType };
  */
 export class LinkEndpoints {
   readonly magic = linkMagic;
-  /** What the instance registers with, once it has started. */
+  /** The registry metadata that advertises link support. It is set once the endpoints have started. */
   metadata: typeof linkMetadata | undefined;
   readonly #options: LinkEndpointsOptions;
   readonly #routes: ReadonlyMap<string, Endpoint>;

@@ -24,7 +24,7 @@ export interface ListenerOptions extends ConnectionTrackerOptions {
   /** Takes HTTP/2 connections. Without it they are refused. */
   readonly http2: Http2Server | undefined;
   readonly isMisdirected?: ((headers: http.IncomingHttpHeaders) => boolean) | undefined;
-  /** For a front that serves the port. */
+  /** The request telemetry, for an `HttpFront` that serves the port. */
   readonly requests: RequestTelemetry | undefined;
   readonly tls?: PortTls | undefined;
 }
@@ -116,7 +116,10 @@ export class PortListener {
     this.#acceptWebSocket = accept;
   }
 
-  /** Installs a front. Call it at most once, before the port opens. */
+  /**
+   * Installs an `HttpFront`, which serves HTTP/1.1 instead of the app. Call it at most once, before the port
+   * opens.
+   */
   serveWith(make: MakeFront): void {
     assert(this.#front === undefined, 'one front serves a port');
     this.#front = make({
@@ -161,7 +164,7 @@ export class PortListener {
     return this.#front !== undefined;
   }
 
-  /** Requests in flight at the front. */
+  /** The number of requests in flight at the `HttpFront`. */
   get inFlight(): number {
     return this.#front?.underWay ?? 0;
   }

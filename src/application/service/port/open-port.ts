@@ -37,7 +37,7 @@ export async function checkPortIsFree(host: string, port: number, withinMs: numb
   if (isTaken) throw new HoldfastError('failed_precondition', whyNot({ code: 'EADDRINUSE' }, host, port));
 }
 
-/** `http://127.0.0.1:8080` */
+/** Returns a base URL such as `http://127.0.0.1:8080`. An IPv6 address is put in brackets. */
 export function formatHostAndPort(host: string, port: number): string {
   return host.includes(':') ? `http://[${host}]:${port}` : `http://${host}:${port}`;
 }

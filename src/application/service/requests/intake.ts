@@ -24,7 +24,7 @@ export class RequestIntake {
   readonly serving: PortContext;
   /** The service's own name and, if it runs as a `command`, the name under which it is registered. */
   readonly names: readonly string[];
-  /** Shared with gRPC. */
+  /** The limit on requests in flight, which gRPC calls count towards too. */
   readonly admission: AdmissionController;
   readonly abandoned: AbandonedHandlerTracker;
   readonly replaced = new ReplacedAttempts();

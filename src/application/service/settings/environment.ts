@@ -20,7 +20,7 @@ export interface ServiceEnvironment {
   readonly drainDelayMs?: number | undefined;
   /** `HOLDFAST_REGISTRY`: base addresses; empty for `none`. */
   readonly registries: readonly string[];
-  /** `HOLDFAST_INSTANCE` */
+  /** The instance id, from `HOLDFAST_INSTANCE`. */
   readonly instance: string | undefined;
   /** `HOLDFAST_WEIGHT`: its share of the traffic beside other instances, 1 by default; 0 takes none. */
   readonly weight: number;
@@ -39,9 +39,9 @@ export interface ServiceEnvironment {
   readonly broken: Breakage | undefined;
   /** `HOLDFAST_DATA` or `DATA_DIR`: the folder for the service's data. */
   readonly dataFolder: string | undefined;
-  /** `LOG_FORMAT` */
+  /** The format of log lines, from `LOG_FORMAT`. */
   readonly logFormat: LogFormat;
-  /** `LOG_LEVEL` */
+  /** The lowest level that is logged, from `LOG_LEVEL`. */
   readonly logLevel: LogLevel;
   /** All environment variables, unparsed, from which the service reads its own. */
   readonly variables: Variables;

@@ -24,7 +24,7 @@ export interface EachChildOptions<Context, Input, Results, Collects>
 interface Round<Last> {
   /** The results of the latest child. */
   readonly last: Last;
-  /** How many children have run. */
+  /** How many child sagas have run in this loop. */
   readonly round: number;
 }
 
@@ -46,7 +46,10 @@ export type SettledChild<Results> =
   | { readonly status: 'fulfilled'; readonly value: Results }
   | { readonly status: 'rejected'; readonly reason: Failure };
 
-/** The options of any of the three steps, without their types. `child` is a loop of one round. */
+/**
+ * The options of an `each`, `repeat` or `child` step, without their type parameters. `child` is a loop with
+ * one iteration.
+ */
 export interface ChildrenPlan {
   readonly saga: TransactionDefinition;
   readonly items?: (context: object) => unknown;

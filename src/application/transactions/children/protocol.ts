@@ -170,8 +170,8 @@ async function takeReport(
   child.decision ??= 'commit';
   finishTransaction(child, tree.nowMs);
 
-  // A new release may make a step final after it has run. Unless the family permitted it as irreversible, it
-  // still counts as compensable.
+  // A new release may make a step final (last, with no compensation) after it has run. Unless the children's
+  // shared record (`ChildSagaFamily`) permitted the step as irreversible, it still counts as compensable.
   const wasGranted = family.pivotHolders.includes(link.position);
   await setPin(tree, child, wasGranted && hasIrreversibleEffect(child) ? 'permanent' : 'released');
 

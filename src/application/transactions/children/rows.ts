@@ -1,4 +1,4 @@
-/** How families and their children are found in the log. */
+/** How child sagas and their shared records (`ChildSagaFamily`) are found in the transaction log. */
 import { hash } from 'node:crypto';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';

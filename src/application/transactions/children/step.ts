@@ -62,7 +62,7 @@ export class ChildrenStep {
     return {
       id: newId(context.host),
       parentId: parent.id,
-      // The rounds of a loop are compensated one after the other.
+      // The iterations of a loop are compensated one after the other.
       concurrency: plan.items === undefined ? 1 : (plan.concurrency ?? limits.childConcurrency),
       collectsFailures: plan.collectFailures === true,
       total: 0,
@@ -76,8 +76,8 @@ export class ChildrenStep {
   }
 
   /**
-   * Children are stored in advance in small statements, without a due time. They can start only once their
-   * family's row has committed, so an interrupted attempt starts none.
+   * Child sagas are stored in advance in small statements, without a due time. They can start only once the
+   * row of their `ChildSagaFamily` has committed, so an interrupted attempt starts none.
    */
   async #addChildren(
     family: ChildSagaFamily,

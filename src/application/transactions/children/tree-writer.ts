@@ -7,7 +7,10 @@ import { advanceChildren } from './protocol.ts';
 import { rootIdOf } from './rows.ts';
 import { type ChangedRecord, SagaTree } from './tree.ts';
 
-/** Changes a saga together with its relatives. It runs again if the database transaction does. */
+/**
+ * Changes a saga together with its ancestors and descendants. It runs again if the database transaction is
+ * retried.
+ */
 export type SagaTreeChange = (tree: SagaTree, draft: TransactionRecord) => Promise<void>;
 
 interface TreeRequest {

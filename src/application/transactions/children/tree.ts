@@ -65,7 +65,7 @@ export class SagaTree {
     return this.load(positions.map((position) => childIdOf(family.id, position)));
   }
 
-  /** Returns the drafts of these records, in that order. */
+  /** Returns mutable copies (drafts) of these records, in that order. */
   async load(ids: readonly string[]): Promise<TransactionRecord[]> {
     const { roots, children } = this.#log;
     const unread = ids.filter((id) => !this.records.has(id));

@@ -15,7 +15,10 @@ import { childMigrations, coordinatorMigrations, tablePrefix } from '../schema.t
 import { isTransactionId } from '../wire.ts';
 import { idInListSql, type LogTableAccess, TransactionRecordTable } from './table.ts';
 
-/** Changes a draft, or throws to leave the record as it is. It may be applied again to a newer version. */
+/**
+ * Changes a mutable copy (draft) of a transaction record, or throws to leave the record as it is. It may be
+ * applied again to a newer version.
+ */
 export type RecordChange = (draft: TransactionRecord, nowMs: number) => void;
 
 export const newId = ({ random }: Pick<Host, 'random'>): string =>

@@ -95,7 +95,8 @@ export class TransactionRun {
       if (this.#record.kind === 'saga') {
         const outcome =
           this.#record.parent?.request === undefined ? await this.#attempt() : handleChildRequest;
-        // A change of the tree ends this run, and starts a new one for each saga that can go on.
+        // A change to the tree of parent and child sagas ends this run, and starts a new one for each saga
+        // that can continue.
         if (typeof outcome === 'function') return this.#parts.trees.change(this.#record, outcome);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {

@@ -30,7 +30,7 @@ export interface TransactionDetails extends TransactionStatus {
     readonly error?: string | undefined;
     readonly children?: ChildrenProgress | undefined;
   })[];
-  /** For a child: the saga that runs it, and its position among the items or the rounds. */
+  /** For a child saga: its parent, and its position among the parent's items or loop iterations. */
   readonly parent?: { readonly id: string; readonly position: number } | undefined;
   readonly decision?: 'commit' | 'abort' | undefined;
   /** Why the transaction was aborted. */

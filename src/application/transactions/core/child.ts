@@ -60,7 +60,7 @@ export function abortParent(parent: TransactionRecord, cause: Failure, nowMs: nu
 }
 
 /**
- * Releases a parent's lease until its children have ended. The attempt count is reset, so the rounds of a
+ * Releases a parent's lease until its children have ended. The attempt count is reset, so the iterations of a
  * loop do not use up `attemptsMax`.
  */
 export function waitForChildren(parent: TransactionRecord, familyId: string): void {

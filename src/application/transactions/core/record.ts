@@ -182,7 +182,10 @@ export function finishTransaction(record: TransactionRecord, nowMs: number): voi
   record.finishedMs = nowMs;
 }
 
-/** Makes a parked transaction due. The owner of a leased one notices the change with its next write. */
+/**
+ * Makes a waiting transaction without a lease due now. The owner of a leased one notices the change with its
+ * next write.
+ */
 export function wake(record: TransactionRecord, nowMs: number): void {
   if (!record.isLeased && record.finishedMs === undefined) record.dueMs = nowMs;
 }

@@ -73,8 +73,8 @@ export function mayRefuse(record: TransactionRecord): boolean {
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
 export function resumeSagaRecord(record: TransactionRecord, nowMs: number, attemptsMax?: number): void {
-  // A parent or a child that was interrupted between steps, while updating its family's record, has made no
-  // attempt.
+  // A parent or a child that was interrupted between steps, while updating their shared `ChildSagaFamily`
+  // record, has made no attempt.
   if (record.parent?.request !== undefined || currentStep(record)?.kind === 'children') {
     advanceSaga(record, nowMs);
     return;
@@ -181,7 +181,8 @@ function settleRefusal(
     fail(record, `An earlier attempt may have taken effect. This one was refused: ${failure.message}`);
   } else if (mayRefuse(record)) {
     step.error = failure.message;
-    // A participant's refusal covers all attempts. Other code may have had an effect in an earlier one.
+    // A participant's refusal applies to all attempts. A step with other code may have had an effect in an
+    // earlier attempt.
     if (step.kind === 'remote' || outcome.isConclusive === true) step.hasEffect = false;
     step.isInDoubt = false;
     abort(record, { ...failure, step: step.name });

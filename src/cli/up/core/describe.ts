@@ -103,7 +103,7 @@ export function supervisorReportText(
   }
 }
 
-/** `18 of 20 are ready after 15.8 s` */
+/** Formats how many processes are ready, such as `18 of 20 are ready after 15.8 s`. */
 export function readyText(rows: readonly Pick<ProcessRow, 'state'>[], tookMs: number): string {
   const ready = rows.filter(({ state }) => state === 'ready').length;
   return `${ready} of ${rows.length} are ready after ${formatDuration(tookMs)}`;
@@ -124,7 +124,7 @@ export function slowStartText(
 export const stoppedText = ({ stopped, tookMs }: ShutdownResponse): string =>
   `Stopped ${plural(stopped, 'process', 'processes')} in ${formatDuration(tookMs)}.`;
 
-/** `0.9 s`, `12 s`, `40 ms`. */
+/** Formats a duration, such as `0.9 s`, `12 s` or `40 ms`. */
 export function formatDuration(ms: number): string {
   return ms < 100 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1).replace(/\.0$/, '')} s`;
 }

@@ -66,7 +66,7 @@ export class OrphanWatchdog {
     this.#shell = shell;
     for (const pid of this.#pids) this.#send(`+${pid}`);
     shell.once('exit', () => {
-      // The guard was killed. It is replaced as long as there are processes to guard.
+      // The watchdog script was killed. It is replaced as long as there are processes to watch.
       if (this.#shell === shell && this.#pids.size > 0) this.start();
     });
   }

@@ -54,7 +54,10 @@ export class CombinedProcessLog {
   }
 }
 
-/** `echo-a-1 | `, as wide as the longest name, each in its own colour. */
+/**
+ * Returns each process's log prefix, such as `echo-a-1 | `, as wide as the longest name and in its own
+ * colour.
+ */
 export function logPrefixesOf(output: TerminalOutput, names: readonly string[]): Map<string, string> {
   const width = Math.max(...names.map((name) => name.length));
   let next = 0;

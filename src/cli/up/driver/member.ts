@@ -27,7 +27,7 @@ export interface SupervisedProcessDependencies {
   deregister(spec: ProcessSpec, incarnation: string): void;
 }
 
-/** Drives one supervised process by executing the effects of its core. */
+/** Drives one supervised process by executing the effects of its `Supervisor` state machine. */
 export class SupervisedProcess {
   readonly spec: ProcessSpec;
   readonly #surroundings: SupervisedProcessDependencies;

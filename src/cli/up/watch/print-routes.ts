@@ -1,5 +1,5 @@
-// Loads the config named on the command line, and sends its parent the gateway's part. It is a process of its
-// own because `up` cannot import a changed module again.
+// Loads the config named on the command line, and sends the gateway's configuration to the parent process. It
+// runs as a separate process because `up` cannot import a changed module again.
 
 import { loadTopology } from '../../../operations/topology/index.ts';
 

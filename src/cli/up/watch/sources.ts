@@ -47,7 +47,7 @@ export async function importedFiles(file: string): Promise<ServiceSources> {
   return { files: message as readonly string[], error };
 }
 
-/** Loads the config again. Resolves to the gateway's part of it, or to what is wrong. */
+/** Loads the config again. Resolves to the gateway's configuration, or to a description of what is wrong. */
 export async function loadGateway(
   file: string,
   systems: readonly string[],
@@ -56,7 +56,10 @@ export async function loadGateway(
   return error ?? (message as GatewayConfig | undefined) ?? 'The config could not be loaded.';
 }
 
-/** Without globs: for each file that the command names, those of the same type in its folder and below. */
+/**
+ * Returns the source files of a `command` service. Without globs, they are the files of the same type as each
+ * file that the command names, in its folder and below.
+ */
 function commandFiles(command: string, globs: readonly string[] | undefined, folder: string): string[] {
   const isFile = (name: string): boolean => {
     return statSync(resolve(folder, name), { throwIfNoEntry: false })?.isFile() === true;

@@ -3,7 +3,7 @@ import type { Address, Listener } from '../network.ts';
 import type { NetworkStage } from './network-stage.ts';
 import { ConnectionRecorder } from './transcript.ts';
 
-/** Listens; `accepted` gathers the server's end of each connection. */
+/** Starts a listener. The result's `accepted` collects the server's end of each connection. */
 export async function listen(
   stage: NetworkStage,
   options: { readonly port?: number; readonly onAccept?: (end: ConnectionRecorder) => void } = {},

@@ -5,7 +5,7 @@ export interface NetworkStage extends Stage {
   /** The networks of the server and the client, which may be the same object. */
   readonly server: Network;
   readonly client: Network;
-  /** Where `server` listens and `client` finds it. */
+  /** The host on which `server` listens and to which `client` connects. */
   readonly host: string;
   /** An unreachable address. */
   readonly nowhere: Address;

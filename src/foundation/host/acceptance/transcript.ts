@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import type { Connection, ConnectionHandlers, NetworkFailure } from '../network.ts';
 
 /**
- * Connection handlers that record events and check the port's contract: the order of the calls, `closed` once
- * and last, and no callback inside a call.
+ * Connection handlers that record events and check the contract of `Network`: the order of the calls,
+ * `closed` once and last, and no callback inside a call.
  */
 export class ConnectionRecorder implements ConnectionHandlers {
   /** The events in order. Consecutive `received` events are recorded as one. */

@@ -17,7 +17,7 @@ function strokeOf(series: number): string {
   return `stroke="${color}" stroke-width="2" stroke-dasharray="${dash}"`;
 }
 
-/** `points` as `x,y x,y`. */
+/** Draws the line of a series. `points` has the format `x,y x,y`. */
 export function drawSeriesLine(series: number, points: string): string {
   return `<polyline points="${points}" fill="none" stroke-linecap="round" ${strokeOf(series)}/>`;
 }

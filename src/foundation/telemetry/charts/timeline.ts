@@ -55,7 +55,7 @@ const characterWidth = 6.2;
 const labelHeight = 13;
 /** A line is interrupted at a gap that exceeds both this fraction of the total duration and `gapSteps`. */
 const gapShare = 1 / 60;
-/** The shortest gap, as a multiple of the median interval between points. */
+/** The shortest gap that interrupts a line, as a multiple of the median interval between points. */
 const gapSteps = 1.5;
 
 export function drawTimeline(timeline: Timeline): string {

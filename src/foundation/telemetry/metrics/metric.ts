@@ -2,7 +2,7 @@
 export type Attributes = Readonly<Record<string, string | number | boolean>>;
 
 export interface MetricInfo {
-  /** With dots: `http.server.request.duration`. */
+  /** The metric's dot-separated name, such as `http.server.request.duration`. */
   readonly name: string;
   /** A UCUM unit: `s`, `By`, `1`, `{request}`. */
   readonly unit: string;
@@ -21,7 +21,7 @@ export interface DistributionPoint {
   readonly sum: number;
 }
 
-/** A metric as it is now. Counters and histograms count from the start of the process. */
+/** A snapshot of a metric. Counters and histograms count from the start of the process. */
 export type Metric = MetricInfo &
   (
     | { readonly kind: 'counter' | 'gauge'; readonly points: readonly MetricValuePoint[] }

@@ -1,6 +1,9 @@
 import type { Attributes, Metric } from './metric.ts';
 
-/** @internal https://prometheus.io/docs/instrumenting/exposition_formats/ */
+/**
+ * @internal The content type of the Prometheus text format
+ * (https://prometheus.io/docs/instrumenting/exposition_formats/).
+ */
 export const prometheusType = 'text/plain; version=0.0.4; charset=utf-8';
 
 /**

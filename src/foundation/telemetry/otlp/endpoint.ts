@@ -11,7 +11,10 @@ import { otlpJsonToProtobuf } from './protobuf.ts';
 import { parseOtlpResponse } from './response.ts';
 import type { ExportTarget } from './target.ts';
 
-/** https://opentelemetry.io/docs/specs/otlp/#failures-1 */
+/**
+ * The HTTP status codes that OTLP defines as retryable
+ * (https://opentelemetry.io/docs/specs/otlp/#failures-1).
+ */
 const retryable = new Set([429, 502, 503, 504]);
 
 /** `problem` says what went wrong, also with a partial success. It has no secret in it. */

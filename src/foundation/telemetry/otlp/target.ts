@@ -12,7 +12,7 @@ export interface ExportTarget {
   readonly isInsecure?: boolean | undefined;
   /** The request headers. They may hold credentials, so never log them. */
   readonly headers: Readonly<Record<string, string>>;
-  /** `http/json` by default. */
+  /** The OTLP protocol; `http/json` by default. */
   readonly protocol?: 'http/json' | 'http/protobuf' | undefined;
   readonly compression?: 'gzip' | 'none' | undefined;
   readonly timeoutMs?: number | undefined;

@@ -2,7 +2,7 @@ import type { Attributes } from '../metrics/metric.ts';
 
 /** @internal A finished span. */
 export interface Span {
-  /** 32 and 16 lower-case hex digits. */
+  /** The trace id, as 32 lower-case hex digits. The span id has 16. */
   readonly traceId: string;
   readonly spanId: string;
   readonly parentSpanId: string | undefined;

@@ -26,7 +26,7 @@ export class CallAttempt<Token> {
   readonly number: number;
   /** When the request, or its latest chunk, was sent. Time after that counts against the instance. */
   sentAtMs: number;
-  /** The epoch of the instance's breaker when the attempt began. */
+  /** The epoch (a count of state changes) of the instance's circuit breaker when the attempt began. */
   readonly epoch: number;
   readonly isProbe: boolean;
   by: ChosenBy = 'p2c';

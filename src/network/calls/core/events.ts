@@ -91,7 +91,7 @@ export type UpstreamReport =
   | {
       readonly type: 'ejected';
       readonly instance: string;
-      /** `127.0.0.1:8080` */
+      /** The instance's `host:port`, such as `127.0.0.1:8080`. */
       readonly address: string;
       readonly why: string;
       readonly forMs: number;

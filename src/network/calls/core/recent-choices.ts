@@ -3,7 +3,7 @@ import type { CallAttempt, ChosenBy, PassedOver } from './attempt.ts';
 
 /** Where an attempt went, and why. */
 export interface InstanceChoice {
-  /** Monotonic ms. */
+  /** When the choice was made, in milliseconds on the monotonic clock. */
   atMs: number;
   instance: string;
   /** The attempt number, starting at 1. */

@@ -39,7 +39,7 @@ type Effects<Token> = readonly UpstreamEffect<Token>[];
  * @internal
  */
 export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamEffect<Token>> {
-  /** Observers and tests may read these four fields. */
+  /** This field and the next three are public, so that observers and tests can read them. */
   readonly fleet: InstanceSelector;
   readonly attemptTimeout = new AttemptTimeout();
   readonly budget = new RetryBudget();
@@ -69,7 +69,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     this.#retryPolicy = new RetryPolicy(this.fleet, this.budget, policy.attemptsMax);
   }
 
-  /** For observers and tests. */
+  /** The current discovery view, which observers and tests read. */
   get view(): DiscoveryView {
     return this.#view;
   }

@@ -70,7 +70,7 @@ export abstract class Exchange<Sent extends Sending = Sending> {
   context: CallContext | undefined;
   /** The finished attempts, recorded only if there is an observer. */
   ended: AttemptEnded[] | undefined;
-  /** The attempts of an unkeyed write that have taken effect, or still may. */
+  /** The attempts of a write without an idempotency key that have taken effect, or still may. */
   possibleWrites: Set<Target> | undefined;
 
   /** For observers: an HTTP method, or over gRPC `package.Service/Method`. */

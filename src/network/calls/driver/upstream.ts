@@ -59,8 +59,8 @@ export interface Upstream {
 type Effect = UpstreamEffect<Exchange>;
 
 /**
- * Runs the core of one upstream: its timers, its discovery, its attempts through each call's exchange.
- * @internal
+ * Drives the `UpstreamCore` of one service: its timers, its discovery watch, and its attempts, which it sends
+ * through each call's `Exchange`. @internal
  */
 export class UpstreamDriver implements Upstream {
   readonly #options: UpstreamOptions;
@@ -90,7 +90,7 @@ export class UpstreamDriver implements Upstream {
     });
   }
 
-  /** For observers and tests. */
+  /** The upstream's state machine, which observers and tests read. */
   get core(): UpstreamCore<Exchange> {
     return this.#core;
   }

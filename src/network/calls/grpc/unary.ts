@@ -13,7 +13,7 @@ export interface UnaryResult {
 }
 
 export interface UnaryRequest {
-  /** `/package.Service/Method`. */
+  /** The request path, such as `/package.Service/Method`. */
   readonly path: string;
   readonly frame: Buffer;
   /** Returns a flat list of header names and values. */

@@ -68,8 +68,8 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
       attempt.discard();
       return;
     }
-    // The core ended the call when the headers arrived, so this timer applies the remaining deadline to the
-    // body.
+    // The call counts as ended once the headers have arrived, so this timer applies the remaining deadline to
+    // the body.
     const { deadlineMs, service } = this.request;
     this.#deadline = this.clock.setTimer(Math.max(0, deadlineMs - this.clock.nowMs()), () => {
       const text = `${service} did not end its response in time.`;
@@ -114,7 +114,9 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   #heardAtMs = 0;
   #head: ResponseHead | undefined;
   #relay: ResponseRelay | undefined;
-  /** The chunks of a held response that arrived before its connection was paused, and its error. */
+  /**
+   * The chunks of a buffered failure response that arrived before its connection was paused, and its error.
+   */
   #chunks: Buffer[] = [];
   #error: HoldfastError | undefined;
 
@@ -183,7 +185,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     return this.#exchange.request.body.failureFrom(cause) ?? super.failureOf(cause);
   }
 
-  /** Delivers the held response to the caller. */
+  /** Delivers the buffered failure response to the caller. */
   release(relay: ResponseRelay): void {
     this.#relay = relay;
     relay.head(this, must(this.#head, 'head of a held answer'));
@@ -200,7 +202,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     });
   }
 
-  /** Discards the held response. The connection is kept if the rest has already arrived. */
+  /** Discards the buffered failure response. The connection is kept if the rest has already arrived. */
   discard(): void {
     this.#chunks = [];
     queueMicrotask(() => {

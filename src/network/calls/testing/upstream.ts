@@ -146,7 +146,7 @@ export class TestUpstream {
     assert(this.endpoint(id).isEjected, `${id} is ejected`);
   }
 
-  /** Gives the core latency samples, without recording the events. */
+  /** Feeds latency samples to the upstream's state machine, without recording the events. */
   teach(latencyMs: number, count: number = limits.latencySamplesMin): void {
     for (let index = 0; index < count; index++) {
       this.call('lesson');

@@ -16,7 +16,7 @@
  * Invariant: of two connections with the same peer session, both sides prefer the one adopted later.
  */
 export interface ConnectionChoice {
-  /** The peer's session. */
+  /** The id of the peer's incarnation (its session). */
   readonly session: string;
   /** The adoption number, which increases with each connection that the arbiter's process chooses. */
   readonly number: number;
@@ -38,7 +38,10 @@ export function shouldAdoptConnection(
   return candidate.seen >= present.number;
 }
 
-/** Whether the follower switches to a connection that the arbiter has adopted. */
+/**
+ * Whether the process with the larger address switches to a connection that the other one, the arbiter, has
+ * chosen as the link.
+ */
 export function shouldSwitchConnection(
   seen: ConnectionChoice | undefined,
   adopted: ConnectionChoice,

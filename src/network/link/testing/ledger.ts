@@ -1,7 +1,10 @@
 import type { Host } from '../../../foundation/host/index.ts';
 import type { RequestOutcome } from '../index.ts';
 
-/** Checks invariants across the processes of a swarm, and counts their activity to rule out an idle run. */
+/**
+ * Checks invariants across all processes of a randomized link test, and counts their activity to rule out an
+ * idle run.
+ */
 export class SwarmChecker {
   messages = 0;
   readonly outcomes: Record<RequestOutcome['kind'], number> = {

@@ -9,7 +9,10 @@ import { formatPosition, paths } from '../wire.ts';
 import { type HttpRequest, sendHttpRequest } from './exchange.ts';
 import type { PutCall, RegistryTransport, RemoveCall, WatchListener } from './transport.ts';
 
-/** Requests over HTTP/1.1, with one connection for each watch stream. The cores set the time limits. */
+/**
+ * Sends requests over HTTP/1.1, with one connection for each watch stream. It has no timeouts, because the
+ * announcer's and the watcher's state machines set them.
+ */
 export class HttpTransport implements RegistryTransport {
   readonly #key: string | undefined;
   readonly #agent = clusterHttpAgent();

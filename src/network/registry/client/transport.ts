@@ -27,7 +27,7 @@ export interface WatchListener {
 export interface PutCall {
   readonly service: string;
   readonly instance: Instance;
-  /** The registry's default when undefined. */
+  /** The length of the lease. If it is undefined, the registry's default applies. */
   readonly leaseMs: number | undefined;
   readonly sequence: number;
 }

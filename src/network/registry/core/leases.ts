@@ -203,8 +203,8 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
 
   #remove(event: RemoveEvent): void {
     const { service, id, incarnation } = event;
-    // The incarnation is fenced even if it is not listed, because this removal may have overtaken its last
-    // renewal.
+    // The incarnation is barred from registering again even if it is not listed, because this removal may
+    // have overtaken its last renewal.
     this.#fences.add(service, id, incarnation);
     const removed = this.#services.get(service)?.get(id)?.instance.incarnation === incarnation;
     if (removed) this.#drop(service, id, 'withdrawn');

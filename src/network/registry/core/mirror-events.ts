@@ -14,7 +14,10 @@ export interface StoredChange {
   readonly change: Change;
 }
 
-/** Input events of a mirror. `nowMs` is monotonic; `watcher` and `request` are the driver's own numbers. */
+/**
+ * The input events of a mirror, which is one registry's copy of the shared instance list. `nowMs` is
+ * monotonic; `watcher` and `request` are the driver's own numbers.
+ */
 export type RegistryMirrorEvent =
   /** The response to the status query that is sent every `limits.tickMs`. */
   | { readonly type: 'word'; readonly nowMs: number; readonly word: StoreStatus }

@@ -45,7 +45,9 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
   #wakeMs: number | undefined;
   #effects: ProbingEffect[] = [];
 
-  /** `seed` spreads the probes, so that instances enrolled together are not probed together for ever. */
+  /**
+   * `seed` spreads the probes, so that instances that registered together are not probed together for ever.
+   */
   constructor(options: { readonly seed: number }) {
     this.#prng = new Prng(options.seed);
   }

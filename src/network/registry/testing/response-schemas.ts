@@ -22,7 +22,8 @@ export const servicesReply = z.object({
   revision: z.int(),
   warming: z.boolean(),
   /**
-   * During self-preservation: how many of all instances fell silent together, and the longest remaining hold.
+   * Set during self-preservation, when expiry is suspended: how many of all instances stopped renewing
+   * together, and the longest time that they may still stay listed.
    */
   held: z.object({ silent: z.int(), total: z.int(), remainingMs: z.number() }).optional(),
   /** Self-preservation for probed instances: how many of the total fail together. */

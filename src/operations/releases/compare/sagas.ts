@@ -73,7 +73,7 @@ function compareStep(id: string, old: DeclaredStep, current: DeclaredStep): Rele
 
 /** Says why a saga that has begun the old step cannot go on with the current one, if so. */
 function describeReplacement(old: DeclaredStep, current: DeclaredStep): string | undefined {
-  // A `child` step is equivalent to a `repeat` step with one round.
+  // A `child` step is equivalent to a `repeat` step with one iteration.
   const becomesLoop = old.kind === 'child' && current.kind === 'repeat';
   if (old.kind !== current.kind && !becomesLoop)
     return `Its kind changes from ${old.kind} to ${current.kind}, which does not fit a saga in flight.`;

@@ -10,7 +10,7 @@ export interface SchemaMismatch {
    * reader forbids a field. `ignored`: the reader drops a field.
    */
   readonly kind: 'absent' | 'type' | 'value' | 'bound' | 'refused' | 'ignored';
-  /** Such as `input.items[].price`. */
+  /** The path of the value, such as `input.items[].price`. */
   readonly path: string;
   /** What the writer may send, or for a bound what the reader demands. */
   readonly detail: string;

@@ -154,5 +154,5 @@ export class TelemetryForwarder {
   }
 }
 
-/** OTLP/HTTP, "Retryable Response Codes". */
+/** The statuses that OTLP/HTTP lists under "Retryable Response Codes". */
 const retryable = [429, 502, 503, 504];

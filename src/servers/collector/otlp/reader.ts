@@ -1,8 +1,8 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 
 /**
- * Reads protobuf in place: a part is identified by its end offset, and nothing is allocated unless it is
- * kept. Throws an error that describes the malformed bytes.
+ * Reads protobuf in place: a length-delimited field is identified by its end offset, and nothing is allocated
+ * unless it is kept. Throws an error that describes the malformed bytes.
  */
 export class ProtobufReader extends BinaryReader {
   readonly #bytes: Buffer;
@@ -12,7 +12,7 @@ export class ProtobufReader extends BinaryReader {
     this.#bytes = bytes;
   }
 
-  /** Reads the length prefix of a part, and returns the part's end offset. */
+  /** Reads the length prefix of a length-delimited field, and returns the field's end offset. */
   enter(): number {
     const length = this.uint32();
     if (this.pos + length > this.len) throw new RangeError('premature EOF');
@@ -42,7 +42,7 @@ export class ProtobufReader extends BinaryReader {
     }
   }
 
-  /** Returns the rest of a part as a view, without copying. */
+  /** Returns the rest of a length-delimited field as a view, without copying. */
   part(end: number): Buffer {
     const part = this.#bytes.subarray(this.pos, end);
     this.pos = end;
@@ -54,7 +54,7 @@ export class ProtobufReader extends BinaryReader {
     return this.until(this.enter(), 'utf8');
   }
 
-  /** The rest of a part as text. */
+  /** Returns the rest of a length-delimited field, up to `end`, as text. */
   until(end: number, encoding: 'utf8' | 'latin1'): string {
     const text = this.#bytes.toString(encoding, this.pos, end);
     this.pos = end;

@@ -23,7 +23,7 @@ export class TelemetryArchive {
     this.#onDamaged = onDamaged;
   }
 
-  /** Closes removed slices, which frees their disk space. */
+  /** Closes the telemetry files that have been removed, which frees their disk space. */
   refresh(): readonly number[] {
     const starts = listSliceStarts(this.#folder);
     for (const [startMs, slice] of this.#slices) {
@@ -34,7 +34,7 @@ export class TelemetryArchive {
     return starts;
   }
 
-  /** Runs a query on each slice, latest first. An unreadable slice is skipped, and reported once. */
+  /** Runs a query on each telemetry file, latest first. An unreadable file is skipped, and reported once. */
   *query<T>(run: (slice: TelemetryFileReader) => T): Generator<T> {
     for (const startMs of this.refresh().toReversed()) {
       if (this.#damaged.has(startMs)) continue;
@@ -46,7 +46,7 @@ export class TelemetryArchive {
       } catch (error) {
         const failure = sqliteFailure(error);
         if (failure === undefined) throw error;
-        // A transient failure may be over by the next query. A slice removed during the read is gone.
+        // A transient failure may be over by the next query. A file that was removed during the read is gone.
         if (failure !== 'damaged' || !listSliceStarts(this.#folder).includes(startMs)) continue;
         this.#damaged.add(startMs);
         this.#onDamaged(startMs, describeError(error));
@@ -62,13 +62,13 @@ export class TelemetryArchive {
 
 export class TelemetryFileReader {
   readonly startMs: number;
-  /** The time that this slice's record ids count from; see record-id.ts. */
+  /** The time that this file's record ids count from; see record-id.ts. */
   readonly epochMs: number;
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
   readonly #sources = new Map<number, TelemetrySource>();
 
-  /** Returns undefined if the slice is still being created, or has another schema version. */
+  /** Returns undefined if the telemetry file is still being created, or has another schema version. */
   static open(folder: string, startMs: number): TelemetryFileReader | undefined {
     const slice = new TelemetryFileReader(slicePathOf(folder, startMs), startMs);
     const [version] = slice.all('PRAGMA user_version');

@@ -10,7 +10,8 @@ import { fullTextQueryOf } from './words.ts';
 const { perPlace } = recordIdLayout;
 
 /**
- * Record counts by time, level and origin. Whole steps are counted, so the edges may include extra records.
+ * Counts of log records by time, level and source. Whole time steps are counted, so the edges may include
+ * extra records.
  */
 export interface LogCounts {
   readonly total: number;
@@ -76,9 +77,9 @@ export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRang
 }
 
 /**
- * Counts a slice's log records: from the ids that match the search or, without search terms, from the counts
- * made at ingestion. Step and origin are packed into one number, because grouping by two columns is 50 %
- * slower.
+ * Counts the log records of one telemetry file: from the ids that match the search or, without search terms,
+ * from the counts made at ingestion. The time step and the origin (source and level) are packed into one
+ * number, because grouping by two columns is 50 % slower.
  */
 function countSlice(
   slice: TelemetryFileReader,

@@ -7,7 +7,7 @@ import { matchesSearchTerms, parseSearchTerms, type SearchTerm } from './words.t
 export interface LogFilter extends SourceSelection {
   /** The full-text search, in the syntax of words.ts. */
   readonly text: string;
-  /** 32 hex digits. */
+  /** The trace id, as 32 hex digits. */
   readonly trace: string;
   readonly levels: readonly LogLevelName[];
 }

@@ -105,7 +105,7 @@ function searchSlice(
   return found;
 }
 
-/** Returns the exclusive upper id bound of the next page in a slice. */
+/** Returns the exclusive upper id bound of the next page in one telemetry file. */
 function endBefore(after: PageCursor | undefined, { startMs, epochMs }: TelemetryFileReader): number {
   if (after === undefined) return Number.MAX_SAFE_INTEGER;
   if (after.sliceMs === startMs) return after.id;

@@ -3,10 +3,15 @@ import { recordIdLayout } from '../store/record-id.ts';
 import type { TelemetryFileReader } from './archive.ts';
 import type { SourceSelection } from './query-string.ts';
 
-/** A WHERE suffix for a column of ids or origins. It is empty if all sources match. */
+/**
+ * A WHERE suffix for a column of record ids, or of origins (the low bits of an id, which hold its source and
+ * level). It is empty if all sources match.
+ */
 export type OriginCondition = (column: string) => string;
 
-/** Filters by source and level, using ids alone. Returns undefined if no source in the slice matches. */
+/**
+ * Filters by source and level, using ids alone. Returns undefined if no source in the telemetry file matches.
+ */
 export function originCondition(
   slice: TelemetryFileReader,
   filter: SourceSelection,

@@ -44,7 +44,7 @@ export function findSeries(archive: TelemetryArchive, query: SeriesQuery): Serie
     throw new HoldfastError('invalid_argument', `These are over ${limits.pointsMax} points: ${advice}.`);
   };
 
-  // Slices are read oldest first, because a series continues from one to the next.
+  // The telemetry files are read oldest first, because a series continues from one to the next.
   for (const some of [...archive.query((slice) => linesIn(slice, query, steps, counted))].toReversed()) {
     for (const [key, line] of some) {
       const known = lines.get(key);
@@ -93,7 +93,7 @@ function growthIn(
   return readings.map(({ startMs, timeMs, value }) => ({ fromMs: startMs || timeMs, toMs: timeMs, value }));
 }
 
-/** Returns the matching series of a slice, keyed by an identity that is stable across slices. */
+/** Returns the matching series of one telemetry file, keyed by an identity that is stable across files. */
 function linesIn(
   slice: TelemetryFileReader,
   query: SeriesQuery,

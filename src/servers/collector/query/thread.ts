@@ -17,7 +17,7 @@ export const queryHandlers = {
   metrics: findMetrics,
   instances: findInstances,
   unshipped: findUnshippedLogs,
-  /** Closes removed slices. */
+  /** Closes the telemetry files that have been removed. */
   refresh: (archive: TelemetryArchive) => void archive.refresh(),
 } as const;
 
@@ -29,7 +29,7 @@ export interface QueryRequest {
   readonly query?: unknown;
 }
 
-/** A slice cannot be read. */
+/** Reports that a telemetry file cannot be read. */
 export interface UnreadableSliceNotice {
   readonly startMs: number;
   readonly error: string;

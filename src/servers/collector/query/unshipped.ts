@@ -4,7 +4,9 @@ import { ecsDocument, type LogDocument } from '../shipping/document.ts';
 import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { logFromRow } from './logs.ts';
 
-/** The last shipped record of each slice, by the slice's start. `seq` is the order of arrival. */
+/**
+ * The last shipped record of each telemetry file, by the file's start time. `seq` is the order of arrival.
+ */
 export type ShippingCursor = Readonly<Record<string, readonly [seq: number, id: number]>>;
 
 export interface UnshippedLogs {
@@ -14,7 +16,7 @@ export interface UnshippedLogs {
   readonly isLast: boolean;
 }
 
-/** Returns the next records after the cursor, from the oldest slice that has any. */
+/** Returns the next records after the cursor, from the oldest telemetry file that has any. */
 export function findUnshippedLogs(archive: TelemetryArchive, given: ShippingCursor): UnshippedLogs {
   const starts = archive.refresh().map(String);
   const cursor = Object.fromEntries(Object.entries(given).filter(([start]) => starts.includes(start)));
@@ -50,8 +52,8 @@ function rowsAfter(
   const hasOrder = slice.all("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").length > 0;
   // A slice written by an earlier release has no arrival order, so its record ids are used instead.
   const order = hasOrder ? 'log_order' : '(SELECT id AS seq, id FROM logs)';
-  // A power cut may have lost shipped records, and new records may have taken their positions. The slice is
-  // then resent.
+  // A power cut may have lost shipped records, and new records may have taken their positions. The whole
+  // telemetry file is then resent.
   const isIntact =
     last !== undefined && slice.all(`SELECT 1 FROM ${order} WHERE seq = ? AND id = ?`, ...last).length > 0;
   return slice.each(

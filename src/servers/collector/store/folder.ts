@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statfsSync, statSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 
-/** A slice is named `<start in ms>.sqlite`. */
+/** A telemetry file is named `<start in ms>.sqlite`. */
 const slicePattern = /^\d{13}\.sqlite$/;
 
 export function makeFolder(folder: string): void {
@@ -13,13 +13,13 @@ export function slicePathOf(folder: string, startMs: number): string {
   return path.join(folder, `${startMs}.sqlite`);
 }
 
-/** Starts of the slices, the oldest first. */
+/** Returns the start times of the telemetry files, the oldest first. */
 export function listSliceStarts(folder: string): number[] {
   const names = readdirSync(folder).filter((name) => slicePattern.test(name));
   return names.map((name) => Number.parseInt(name, 10)).toSorted((a, b) => a - b);
 }
 
-/** Returns a slice's size on disk, including its journal. */
+/** Returns a telemetry file's size on disk, including its write-ahead log. */
 export function sliceBytesOf(folder: string, startMs: number): number {
   const file = slicePathOf(folder, startMs);
   let bytes = 0;
@@ -36,8 +36,8 @@ export function freeDiskBytes(folder: string): number {
 }
 
 /**
- * Frees a slice's disk space at once, even while it is being read. Windows cannot remove open files, so any
- * that remain are found at the next start.
+ * Frees a telemetry file's disk space at once, even while it is being read. Windows cannot remove open files,
+ * so any that remain are found at the next start.
  */
 export function removeSlice(folder: string, startMs: number): void {
   const file = slicePathOf(folder, startMs);

@@ -33,7 +33,7 @@ export class TelemetryFileWriter {
   /** The sources with records in the current transaction. */
   readonly #active = new Set<number>();
 
-  /** Opens or creates the slice. Throws if the file is corrupt or has another schema version. */
+  /** Opens or creates the telemetry file. Throws if it is corrupt or has another schema version. */
   constructor(folder: string, startMs: number) {
     this.startMs = startMs;
     this.#folder = folder;
@@ -195,7 +195,7 @@ export class TelemetryFileWriter {
   }
 }
 
-/** Returns the id, or why there is none. `tooMany`: the slice is at its limit. */
+/** Returns the id, or why there is none. `tooMany` means that the telemetry file is at its limit. */
 function idOf(
   known: Map<string, number>,
   { add, find }: { readonly add: StatementSync; readonly find: StatementSync },
@@ -204,7 +204,7 @@ function idOf(
 ): number | RejectionReason {
   const text = JSON.stringify(values);
   if (text.length > limits.recordCharsMax) return 'too-large';
-  // A long key is hashed, because keys stay in memory for as long as the slice is open.
+  // A long key is hashed, because keys stay in memory for as long as the telemetry file is open.
   const key = text.length > limits.knownKeyCharsMax ? hash('sha256', text, 'base64') : text;
   const found = known.get(key);
   if (found !== undefined) return found;

@@ -8,7 +8,7 @@ import { sqliteFailure } from './sqlite-failure.ts';
 
 export interface TelemetryWriterOptions {
   readonly folder: string;
-  /** The disk budget of all slices together. */
+  /** The disk budget of all telemetry files together. */
   readonly bytesMax: number;
   readonly ageMaxMs: number;
   /** `limits.headroomBytes` by default. */
@@ -16,14 +16,17 @@ export interface TelemetryWriterOptions {
 }
 
 export type TelemetryWriterEvent =
-  /** A slice was removed. All of its records arrived before `endMs`. */
+  /** A telemetry file was removed. All of its records arrived before `endMs`. */
   | { readonly type: 'dropped'; readonly why: DropReason; readonly startMs: number; readonly endMs: number }
-  /** A slice cannot be written to any more; another one was begun. */
+  /** A telemetry file cannot be written to any more, so another one was begun. */
   | { readonly type: 'damaged'; readonly startMs: number; readonly error: string };
 
 export type DropReason = 'age' | 'budget' | 'full-disk';
 
-/** Writes to the latest slice, rotates slices, and deletes the oldest. */
+/**
+ * Writes to the latest slice (the SQLite file with one period of telemetry), rotates slices, and deletes the
+ * oldest.
+ */
 export class TelemetryWriter {
   readonly #options: TelemetryWriterOptions;
   readonly #observe: (event: TelemetryWriterEvent) => void;

@@ -18,7 +18,7 @@ export interface TestLogLine {
   /** 9 (INFO) by default. */
   readonly severity?: number;
   readonly fields?: TestAttributes;
-  /** 32 hex digits. */
+  /** The trace id, as 32 hex digits. */
   readonly traceId?: string;
 }
 

@@ -21,7 +21,10 @@ export const limits = {
   /** The polling interval, because some file systems send no change events. */
   lookMs: 5_000,
   fileBytesMax: 4 * 1024 * 1024,
-  /** Shares of a service's capacity that routes may fill by their priority; the rest is kept for others. */
+  /**
+   * The fraction of a service's capacity that routes of each priority may use. The rest is reserved for
+   * routes of higher priority.
+   */
   sheddableShare: 0.7,
   normalShare: 0.9,
 } as const;

@@ -44,7 +44,7 @@ export interface AttemptOwner {
   cutOff(): void;
 }
 
-/** A failure response that is held until it is known whether a retry follows. */
+/** A failure response that is buffered until it is known whether a retry follows. */
 interface HeldResponse {
   readonly head: string;
   readonly bytes: Buffer[];
@@ -210,7 +210,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
     this.#settle({ type: 'failed', error });
   }
 
-  /** Sends the held response to the client. */
+  /** Sends the buffered failure response to the client. */
   release(): void {
     const held = this.#held;
     if (held === undefined) return;
@@ -224,7 +224,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
     this.#connection?.socket.resume();
   }
 
-  /** Discards the held response. */
+  /** Discards the buffered failure response. */
   discard(): void {
     this.#held = undefined;
     this.#dropConnection();

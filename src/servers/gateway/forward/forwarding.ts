@@ -25,7 +25,7 @@ export interface ForwardedRequest extends AddressTranslation {
   readonly method: string;
   /** The forwarded header lines, with their line ends. */
   readonly lines: string;
-  /** The length of the body in bytes, or `chunked`. */
+  /** The length of the body in bytes, or `chunkedBodyLength`. */
   readonly bodyLength: number;
   /** The protocol of its Upgrade header. */
   readonly upgrade: string | undefined;
@@ -183,7 +183,9 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
 
   // Events from the instance.
 
-  /** Whether the request is small and has been fully received. */
+  /**
+   * Whether the request can be sent over a link, which requires that it is small and has been fully received.
+   */
   get fitsLink(): boolean {
     const { bodyLength, upgrade } = this.request;
     const isSmall = bodyLength >= 0 && bodyLength <= limits.repeatedBodyBytesMax;
@@ -275,7 +277,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
     );
   }
 
-  /** A failure response is held back until it is known whether another attempt follows. */
+  /** A failure response is buffered until it is known whether another attempt follows. */
   respondedBadly(attempt: ForwardedAttempt, status: number): void {
     this.#dropHeld();
     this.#held = attempt;
@@ -288,7 +290,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
     this.#observer.attemptFailed(attempt, why);
   }
 
-  /** Sends a held response, as far as it has arrived. */
+  /** Sends as much of a buffered failure response as has arrived. */
   passHeld(head: string, bytes: readonly Buffer[], from: ResponseSource | undefined): void {
     this.hasBegun = true;
     this.#responding = from;

@@ -55,7 +55,7 @@ const notForwarded = [
 ];
 export const droppedFromRequests: Uint8Array = marked(notForwarded);
 
-/** The same, for a request whose token is replaced by the signed identity. */
+/** The request headers that are not forwarded if the bearer token is replaced by the signed identity. */
 export const requestHeadersDroppedWithToken: Uint8Array = marked([
   ...notForwarded,
   gatewayField.authorization,
@@ -69,7 +69,7 @@ export const droppedFromResponses: Uint8Array = marked([
   gatewayField.internal,
 ]);
 
-/** The same for a response whose body is reframed. */
+/** The response headers that are not forwarded if the framing of the body is changed. */
 export const responseHeadersDroppedWhenReframed: Uint8Array = marked([
   headerFieldCodes.connection,
   headerFieldCodes.upgrade,

@@ -33,7 +33,7 @@ export class GatewayWorkerPool {
     for (let number = 2; number <= options.sharing.workers; number++) this.#start(number);
   }
 
-  /** Wraps the first worker's front, so that it ends only when all workers have ended. */
+  /** Wraps the first worker's `HttpFront`, so that it closes only when all workers have ended. */
   join(front: HttpFront): HttpFront {
     return {
       get underWay() {

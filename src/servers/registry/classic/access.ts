@@ -4,7 +4,7 @@ import { canonicalHost, isHostInList, isLoopbackHost } from './addresses.ts';
 import { limits } from './limits.ts';
 
 export interface AccessOptions {
-  /** `AUTH`: `lab` or nothing. */
+  /** The value of `AUTH`, which is `lab` or unset. */
   readonly auth: string | undefined;
   /** `REGISTER_ALLOW`: a comma-separated list of hosts, addresses and CIDRs. */
   readonly allow: string | undefined;

@@ -24,7 +24,7 @@ export function listProbedInstance(
   );
 }
 
-/** The result when the store is temporarily unreadable. */
+/** The result of a lookup while the registry's store is temporarily unreadable. */
 export const unreadableStoreResult = Symbol('unknown');
 
 /** Returns the listing with this id, whichever registry created it. */

@@ -7,7 +7,7 @@ export class InstancePopulation {
   readonly #address: string;
   readonly #announcers: Worker;
   readonly #watchers: CheckingWatcher[] = [];
-  /** The step of each instance, by its number. */
+  /** The lifecycle step of each instance, indexed by the instance's number. */
   readonly #steps: number[] = [];
 
   constructor(address: string) {
@@ -39,7 +39,7 @@ export class InstancePopulation {
       this.#watchers.push(new CheckingWatcher(this.#address, this.#steps));
   }
 
-  /** The instances from `first` to before `end` take their next step. */
+  /** Advances the instances from `first` up to, but excluding, `end` by one lifecycle step. */
   advance(first: number, end: number): void {
     for (let number = first; number < end; number++) this.#set(number, (this.#steps[number] ?? 0) + 1);
   }

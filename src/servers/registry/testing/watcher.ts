@@ -13,7 +13,7 @@ export class CheckingWatcher {
   readonly client: RegistryClient;
   /** The violations found in the views. */
   readonly faults: string[] = [];
-  /** The step at which each instance now is. */
+  /** The current lifecycle step of each instance. */
   readonly #real: readonly number[];
   #shown: readonly Instance[] = [];
 

@@ -53,7 +53,7 @@ export class CacheStore<Value, Each extends WaitingReader> {
     this.#absent = new LruMap(entriesMax);
   }
 
-  /** The version of the latest fill. Later fills have higher versions. */
+  /** The version of the most recently started load. Later loads have higher versions. */
   get version(): number {
     return this.#version;
   }

@@ -19,7 +19,7 @@ export class ProgressClaimSchedule {
   readonly #ledger: JournaledState;
   /** The version vector that this incarnation last announced in a claim. */
   #claimed = new Map<string, number>();
-  /** The kind of records applied since the last claim. */
+  /** The kind of records applied since this replica last announced its version vector in a claim record. */
   #since: 'nothing' | 'claims' | 'records' = 'nothing';
   #lastMs = 0;
 
@@ -27,7 +27,10 @@ export class ProgressClaimSchedule {
     this.#ledger = ledger;
   }
 
-  /** Notes the first record of a new incarnation, which itself claims everything applied so far. */
+  /**
+   * Notes the first record of a new incarnation. Like a claim record, it announces everything that has been
+   * applied so far.
+   */
   opened(applied: VersionVector, nowMs: number): void {
     this.#claimed = new Map(applied);
     this.#since = 'nothing';
@@ -60,12 +63,18 @@ export class ProgressClaimSchedule {
     return this.#lastMs + limits.claimEveryMs;
   }
 
-  /** Postpones the claim, because nothing can be written now. */
+  /**
+   * Postpones the next claim record (the announcement of what this replica has applied), because nothing can
+   * be written now.
+   */
   postpone(nowMs: number): void {
     if (nowMs >= this.dueMs) this.#lastMs = nowMs;
   }
 
-  /** Returns the claim to make now, or undefined if there is none or it is too early. */
+  /**
+   * Returns the claim record (the announcement of what this replica has applied) to write now, or undefined
+   * if there is none or it is too early.
+   */
   due(nowMs: number): DueProgressClaim | undefined {
     if (nowMs < this.dueMs) return undefined;
     this.#lastMs = nowMs;

@@ -8,9 +8,9 @@ import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
  * more records.
  */
 interface Step {
-  /** The claiming record's own sequence. */
+  /** The sequence number of the claim record, in which a replica announces what it has applied. */
   readonly at: number;
-  /** The highest sequence of the other origin that the claimer had applied. */
+  /** The highest sequence number of the other origin that the announcing replica had applied. */
   readonly covers: number;
 }
 

@@ -55,7 +55,10 @@ export class ClientRequestTracker {
     return this.#waits.size + this.#awaitingSnapshot.size;
   }
 
-  /** Returns the response to a read whose token is covered, without waiting. */
+  /**
+   * Returns the response to a read at once. The dependencies in its causal token must have been applied
+   * already.
+   */
   read(key: string, token: readonly Dot[]): CausalStoreResult | undefined {
     const { state } = this.#options.ledger;
     if (!state.coversAll(token)) return undefined;
@@ -76,7 +79,10 @@ export class ClientRequestTracker {
     }
   }
 
-  /** Resumes the requests whose token is now covered. While the disk refuses writes, only reads proceed. */
+  /**
+   * Resumes the requests whose causal token's dependencies have now been applied. While the disk refuses
+   * writes, only reads proceed.
+   */
   covered(nowMs: number, wallMs: number, takesWrites: boolean): void {
     const isReady = (request: CausalStoreRequest): boolean =>
       (takesWrites || request.kind === 'get') && this.#isReady(request);

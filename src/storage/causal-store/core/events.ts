@@ -93,7 +93,7 @@ export type ReplicaEvent = Time &
     | { readonly type: 'snapshot-lost'; readonly incoming: IncomingSnapshot }
     /** An outgoing snapshot transfer has completed or failed. */
     | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: SnapshotScan }
-    /** The scan for the snapshot that replaces the journal has finished or was aborted. */
+    /** The scan of the state for a journal compaction has finished or was aborted. */
     | { readonly type: 'journal-scanned' }
     | { readonly type: 'wake' }
   );

@@ -46,7 +46,7 @@ export class PeerReplication {
     return this.#peers.values();
   }
 
-  /** Whether there is a peer to exchange with. */
+  /** Whether there is a peer with which records can be exchanged. */
   get hasOpen(): boolean {
     return [...this.#peers.values()].some(({ isOpen }) => isOpen);
   }

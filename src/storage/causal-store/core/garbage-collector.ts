@@ -11,7 +11,10 @@ export interface GarbageCollectorOptions {
 export class GarbageCollector {
   readonly #options: GarbageCollectorOptions;
   #warnAtMs = 0;
-  /** When to force a new round of claims. Undefined while there are no tombstones to collect. */
+  /**
+   * When to force a claim record, which announces what this replica has applied so that tombstones can be
+   * collected. Undefined while there are no tombstones to collect.
+   */
   #nudgeAtMs: number | undefined;
   #nudgeMs: number = limits.nudgeMs;
 

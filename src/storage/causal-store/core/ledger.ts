@@ -104,8 +104,8 @@ export class JournaledState {
   }
 
   /**
-   * Records that a quarantine is in its file. Until this is journalled, the journal has the only copy and
-   * must not be compacted.
+   * Records that the quarantined writes have been saved to their file. Until this is journalled, the journal
+   * has the only copy and must not be compacted.
    */
   quarantineKept(origin: string): void {
     this.#forgetQuarantine(origin);

@@ -28,7 +28,7 @@ export class NodesByIncarnation {
   readonly #current = new Map<string, Incarnation>();
   /**
    * By incarnation, the last records of each resubmission of its writes. Any of them suffices. All are kept,
-   * because a client may already have been told that an earlier one covers its token.
+   * because a client may already have been told that an earlier one satisfies its causal token.
    */
   readonly #standIns = new Map<string, StandIn[]>();
 

@@ -25,8 +25,8 @@ export class PeerState {
    */
   isGreetedAgain = false;
   /**
-   * Whether this replica accepts the peer's records. The next field is the peer's decision about this
-   * replica.
+   * This replica's decision on whether to accept the peer's records. The next field is the peer's decision
+   * about this replica.
    */
   judgement: GreetingVerdict | undefined;
   verdict: VerdictMessage | undefined;

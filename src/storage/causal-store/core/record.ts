@@ -42,8 +42,8 @@ export interface Write extends RecordHead {
 export interface ProgressClaim extends RecordHead {
   readonly kind: 'claim';
   /**
-   * Whether only other claims were applied since the last claim. No replica responds to such a claim with its
-   * own.
+   * Whether only other claim records (announcements of what a replica has applied) were applied since the
+   * last one. No replica responds to such a record with its own.
    */
   readonly isEcho: boolean;
 }

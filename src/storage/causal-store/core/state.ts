@@ -65,8 +65,9 @@ export class State {
   }
 
   /**
-   * Drops the claim history of incarnations that have ended. That includes a node without an address, after a
-   * wipe or a removal, which makes no claims until it has joined as a new node.
+   * Drops the history of claims (reports of applied records) of incarnations that have ended. That includes a
+   * node without an address, after a wipe or a removal, which reports nothing until it has joined as a new
+   * node.
    */
   forgetEnded(): void {
     const bound = this.members.boundNodes();

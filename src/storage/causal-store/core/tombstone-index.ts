@@ -44,7 +44,7 @@ export class TombstoneIndex {
     row.sweepAt = Math.max(limits.gravesSweptMin, 2 * row.tombstones.length);
   }
 
-  /** Removes the tombstones that the vector covers, and returns those that were not superseded. */
+  /** Removes the tombstones that the version vector includes, and returns those that were not superseded. */
   take(within: VersionVector): Write[] {
     const taken: Write[] = [];
     for (const [origin, row] of this.#rows) {

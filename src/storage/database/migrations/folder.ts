@@ -100,7 +100,7 @@ function decode(bytes: Buffer, file: string): string {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     if (!text.includes('\0')) return text.replaceAll(/\r\n?/g, '\n');
   } catch {
-    // Reported below.
+    // The decoding error is ignored, because a clearer one is thrown below.
   }
   throw refusal(`${file} is not UTF-8 text: save it in that encoding.`);
 }

@@ -22,7 +22,7 @@ export interface MigrationOptions {
   readonly origin?: MigrationOrigin | undefined;
 }
 
-/** The file of a migration, by what other tools record of it. */
+/** Identifies a migration's file by the values that other migration tools record for it. */
 export interface MigrationOrigin {
   readonly name: string;
   readonly sha256: string;

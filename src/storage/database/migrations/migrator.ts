@@ -27,7 +27,7 @@ import { isAppliedByAnotherTool, isCurrentSchemaPublic, withoutPublicSchema } fr
 
 type Tx = Transaction<AnyTables>;
 
-/** PostgreSQL's `lock_not_available`. */
+/** Whether the error is PostgreSQL's `lock_not_available`, which it raises when `lock_timeout` expires. */
 const isLockTimeout = (error: unknown): boolean =>
   error instanceof DatabaseUnavailable && (error.cause as { code?: unknown })?.code === '55P03';
 

@@ -29,7 +29,7 @@ export class PostgresConnection {
   isListening = false;
   /** Set while the connection is reserved. It is then released to the reservation, not to the pool. */
   onReturn: ((isBroken: boolean) => void) | undefined;
-  /** The service that has the connection at present. */
+  /** The settings of the service that currently uses the connection. */
   scope: ServiceScope = noScope;
   readonly #client: pg.PoolClient & pg.Client;
   readonly #clock: Clock;

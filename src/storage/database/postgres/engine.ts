@@ -30,7 +30,7 @@ export interface PostgresConnections {
   readonly cluster: PostgresHostGroup;
   readonly replicas: ReadReplicaSelector;
   readonly signals: PostgresSignals;
-  /** The scopes of the engines that use them. */
+  /** The `ServiceScope` of each engine that uses these connections. */
   readonly holders: Set<PermitHolder>;
   close(): Promise<void>;
 }
@@ -128,8 +128,8 @@ export class PostgresEngine implements DatabaseEngine {
   }
 
   /**
-   * A statement such as VACUUM must be alone in its round trip, so the scope is set for the whole session.
-   * Behind a pooler that is impossible.
+   * A statement such as VACUUM must be alone in its round trip, so the service's settings are applied to the
+   * whole session. Behind a connection pooler that is impossible.
    */
   async #runOn(
     server: Server,
@@ -209,7 +209,10 @@ async function releaseWith(connection: PostgresConnection, command: string | und
   }
 }
 
-/** PostgreSQL's `active_sql_transaction`. */
+/**
+ * Whether the error is PostgreSQL's `active_sql_transaction`: the statement cannot run inside a transaction
+ * block.
+ */
 const needsOwnRoundTrip = (error: unknown): boolean => Object(error).code === '25001';
 
 function poolerRefusal(cause: unknown): Error {

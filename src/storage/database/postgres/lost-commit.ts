@@ -11,12 +11,15 @@ interface LostCommit {
   readonly cluster: PostgresHostGroup;
   readonly clock: Clock;
   readonly id: string;
-  /** The server's epoch from before the transaction began. */
+  /**
+   * The value of `transactionEpochSql` from before the transaction began. It changes at a failover or a crash
+   * recovery.
+   */
   readonly epoch: string | undefined;
 }
 
-// In another epoch the id may belong to another transaction. The WAL message makes this statement wait for
-// synchronous replicas, as the interrupted COMMIT would have.
+// After a failover or a crash recovery, the id may belong to another transaction. The WAL message makes this
+// statement wait for synchronous replicas, as the interrupted COMMIT would have.
 const statusSql = `SELECT CASE WHEN ${transactionEpochSql} = $1 THEN pg_xact_status($2) END AS status,
   pg_logical_emit_message(true, 'holdfast', '')`;
 

@@ -8,14 +8,20 @@ import type { AcquireOptions } from './pool.ts';
 import type { ServiceScope } from './scope.ts';
 import type { Server } from './server.ts';
 
-/** One connection that serves a caller's statements and transactions in turn, until the caller ends that. */
+/**
+ * One connection that is reserved for a caller's statements and transactions, which run in turn, until the
+ * caller closes it.
+ */
 export class ReservedConnection {
   readonly server: Server;
   readonly scope: ServiceScope;
   readonly #connection: PostgresConnection;
   readonly #clock: Clock;
   readonly #turn: Semaphore;
-  /** Why it serves no more. Another connection would lack the session's settings and locks. */
+  /**
+   * The reason why the reservation has ended. It cannot continue on another connection, which would lack the
+   * session's settings and locks.
+   */
   #endedBy: Error | undefined;
 
   static async open(server: Server, scope: ServiceScope, clock: Clock): Promise<ReservedConnection> {
@@ -23,7 +29,8 @@ export class ReservedConnection {
     if (scope.settings.size === 0 || connection.isProxied)
       return new ReservedConnection(server, connection, clock);
 
-    // The scope is set once, so that the caller's own settings of the session last.
+    // The service's settings are applied only once, so that they do not overwrite the caller's own session
+    // settings.
     await connection.command(scope.inSessionSql).catch((error: unknown) => {
       connection.release(true);
       throw server.translate(error, { isWrite: false });

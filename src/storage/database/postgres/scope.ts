@@ -5,9 +5,9 @@ import type { PermitHolder } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
 export interface ScopeOptions {
-  /** The service's own schema, and the search path that a session begins with. */
+  /** The service's own schema, and the `search_path` that a session begins with. */
   readonly schema?: { readonly name: string; readonly defaultPath: string } | undefined;
-  /** Set if it differs from that of the connections. */
+  /** The service's `statement_timeout`, if it differs from that of the connections. */
   readonly statementTimeoutMs?: number | undefined;
   readonly permitsMax?: number | undefined;
   /** Whether the session has the settings already. */
@@ -38,7 +38,8 @@ export class ServiceScope implements PermitHolder {
   constructor(options: ScopeOptions = {}) {
     const { schema, statementTimeoutMs, permitsMax = Number.POSITIVE_INFINITY, isSetInSession } = options;
     const settings = new Map<string, string>();
-    // The default path follows, for extensions and for the tables of other programs.
+    // The default `search_path` follows the service's schema, so that extensions and the tables of other
+    // programs are still found.
     if (schema !== undefined)
       settings.set('search_path', `${quoteIdentifier(schema.name)}, ${schema.defaultPath}`);
     if (statementTimeoutMs !== undefined) settings.set('statement_timeout', String(statementTimeoutMs));
@@ -61,7 +62,7 @@ export class ServiceScope implements PermitHolder {
     this.leaveSchemaSql = schema && `SET LOCAL search_path = ${schema.defaultPath}`;
   }
 
-  /** The scope of a migration, which has a timeout of its own. */
+  /** The same settings without the statement timeout, for a migration, which has a timeout of its own. */
   get withoutTimeout(): ServiceScope {
     return new ServiceScope({ schema: this.#options.schema });
   }

@@ -17,7 +17,7 @@ export interface ServerHealth {
   readonly timelineId: number;
   /** The WAL position that a primary has flushed, or a standby has replayed. */
   readonly position: WalPosition;
-  /** See `transactionEpochSql`. */
+  /** Identifies a period in which no transaction id is reused; see `transactionEpochSql`. */
   readonly epoch: string;
 }
 

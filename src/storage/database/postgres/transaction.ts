@@ -88,7 +88,10 @@ interface Parts {
   readonly scope: ServiceScope;
   readonly server: Server;
   readonly connection: PostgresConnection;
-  /** The server's epoch from before the transaction began. */
+  /**
+   * The value of `transactionEpochSql` from before the transaction began. It changes at a failover or a crash
+   * recovery.
+   */
   readonly epoch: string | undefined;
 }
 

@@ -76,7 +76,7 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
   });
 }
 
-/** `place` holds what release 0b06e541 left after it applied `released`. */
+/** `place` holds the database that release 0b06e541 left after it applied `releasedMigrations`. */
 export async function expectAdoption(place: DatabasePlace, row: object): Promise<void> {
   const db = await openWithMigrations(place, releasedMigrations);
   expect(await selectRows(db, 'SELECT * FROM prices')).toEqual([{ id: 1, cents: 5, ...row }]);

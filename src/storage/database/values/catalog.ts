@@ -30,7 +30,10 @@ const sqliteCatalogSql = `${sqliteColumnsSql}
   WHERE name = '${floatMarker}' OR name = 'schema_versions'
     AND NOT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'holdfast_migrations')`;
 
-/** PostgreSQL converts most values itself. A table on the search path is listed under both of its names. */
+/**
+ * PostgreSQL converts most values itself. A table on the `search_path` is listed under both its qualified and
+ * its unqualified name.
+ */
 const postgresColumnsSql = `SELECT "table", attname AS name,
     CASE WHEN t.typbasetype = 'numeric'::regtype THEN 'numeric' ELSE t.typname END AS type
   FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_class c ON c.oid = attrelid
@@ -67,7 +70,10 @@ export class ColumnCatalog {
     return this.tables.get(table.toLowerCase())?.find((column) => column.name.toLowerCase() === wanted);
   }
 
-  /** Returns the columns that a statement names together with their table. */
+  /**
+   * Returns the columns that a statement names together with their table. `outline` is the statement as
+   * `sqlOutlineOf` returns it.
+   */
   namedIn(outline: string): readonly CatalogColumn[] {
     const words = new Set(outline.match(/\w+/g));
     return [...words, ...(outline.match(/\w+\.\w+/g) ?? [])]

@@ -9,7 +9,9 @@ import { isTimestampText, placeholders } from './types.ts';
 const selectedCondition =
   /^select (?:(?! from ).)*(\bexists ?\(|(((?<!->?)[=<>] ?[\w.?']+|\bis (not )?null)\)?|\btrue|\bfalse) as )/;
 
-/** Patterns over the outline of a statement, each with its warning. */
+/**
+ * Patterns that are matched against a statement's normalized text (`sqlOutlineOf`), each with its warning.
+ */
 const patterns: readonly (readonly [RegExp, string])[] = [
   [/(?<!\)( not)?) like /, 'LIKE ignores case on SQLite only: apply lower() to both sides.'],
   [

@@ -1,4 +1,7 @@
-/** A word or symbol of a statement's outline, or the contents of a pair of parentheses. */
+/**
+ * A word or symbol of a statement's normalized text (`sqlOutlineOf`), or the contents of a pair of
+ * parentheses.
+ */
 type Token = string | Token[];
 
 /** One expression of a SELECT or RETURNING list. */
@@ -26,7 +29,7 @@ const untracedBranch = /(select|,|\.) \*|\b(union|intersect|except)( all)? (\(|v
  * ordering and other result columns have no part in a column's type, so they are left out.
  */
 export class SelectList {
-  /** The outline without the clauses that only choose or order rows. */
+  /** The statement's normalized text (`sqlOutlineOf`), without the clauses that only filter or order rows. */
   readonly outline: string;
   readonly #items: Item[] = [];
   /** The columns that are named by position, as in `t (a, b)`, which is not traced. */

@@ -65,7 +65,7 @@ export async function allowsConcurrentAppends(stage: JournalFixture): Promise<vo
       ended = true;
     },
   );
-  // The source was read for at most one turn.
+  // The snapshot's source was read for at most one event-loop turn.
   expect(chunks).toBeLessThan(7);
   await stage.until(() => ended && durable === position - 1, 'all is durable');
   expect(position).toBeGreaterThan(20);

@@ -82,7 +82,9 @@ export class OpenedTestJournal {
 
 export type JournalTestOptions = Partial<Omit<JournalOptions, 'clock'>>;
 
-/** Opens the journal of a stage, with 4 KiB segments by default. Returns undefined if opening failed. */
+/**
+ * Opens the journal of a test fixture, with 4 KiB segments by default. Returns undefined if opening failed.
+ */
 export async function tryOpenJournal(
   stage: JournalFixture,
   options: JournalTestOptions = {},
@@ -204,7 +206,7 @@ export function textRecord(text: string, bytes = text.length): Uint8Array {
   return record;
 }
 
-/** Returns the text that `record` encoded. */
+/** Returns the text that `textRecord` encoded. */
 export function recordTextOf(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes).replace(/\.+$/, '');
 }

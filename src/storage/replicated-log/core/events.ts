@@ -25,7 +25,7 @@ export type ReplicaEvent = { readonly nowMs: number } & (
   | { readonly type: 'start'; readonly condition: DiskCondition }
   /** The time given by `wakeAtMs` has come. */
   | { readonly type: 'wake' }
-  /** The end of a turn in which something was proposed. */
+  /** The end of an event-loop turn in which a command was proposed. */
   | { readonly type: 'flush' }
   | { readonly type: 'link-up'; readonly address: string }
   | { readonly type: 'link-down'; readonly address: string }
@@ -51,7 +51,7 @@ export type ReplicaEvent = { readonly nowMs: number } & (
   | { readonly type: 'snapshot-saved' }
   /** The recovery marker, which records that this disk has lost votes or entries, is durable. */
   | { readonly type: 'doubt-noted' }
-  /** A journal's snapshot covers everything up to `index`. */
+  /** A snapshot in the local journal includes all entries up to `index`. */
   | { readonly type: 'shortened'; readonly index: number }
 );
 

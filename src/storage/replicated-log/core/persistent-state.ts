@@ -149,7 +149,7 @@ export class PersistentState {
     this.#written = base.index;
   }
 
-  /** Returns the head of a snapshot of everything up to `index`. */
+  /** Returns the header of a snapshot of all entries up to `index`. */
   head(index: number): SnapshotHead {
     const { id, ballot, log, membership, marks } = this;
     return {

@@ -18,7 +18,7 @@ export function parseEntry(word: string): LogEntry {
   return command === '' ? emptyEntry(term) : commandEntry(term, Buffer.from(command), '');
 }
 
-/** Formats an entry as `entries` parses it. A membership entry appears as M. */
+/** Formats an entry as `parseEntry` parses it. A membership entry appears as M. */
 export function formatEntry(each: LogEntry): string {
   if (each.kind === 'command')
     return `${each.term}${Buffer.from(each.encoded).subarray(each.encoded.byteLength - each.commandBytes)}`;

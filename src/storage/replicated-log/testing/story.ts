@@ -11,13 +11,13 @@ export class AnnotatedRun {
   /** Number of responses printed so far. */
   #printed = 0;
 
-  /** `lines` is the text of earlier stories. */
+  /** `lines` is the text of earlier runs, which this one continues. */
   constructor(network: ManualRaftNetwork, title: string, lines = [title, '='.repeat(title.length)]) {
     this.network = network;
     this.#lines = lines;
   }
 
-  /** Continues the story with other replicas. */
+  /** Continues the annotated run with other replicas. */
   next(network: ManualRaftNetwork): AnnotatedRun {
     return new AnnotatedRun(network, '', this.#lines);
   }

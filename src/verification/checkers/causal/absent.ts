@@ -8,7 +8,7 @@ import { forEachReadGroup } from './walk.ts';
 import { type DeleteIndex, indexDeletes, unknownWrites } from './writes.ts';
 
 export type EmptyReadResolution =
-  /** `unsettled` are the empty reads that more than one delete could explain. */
+  /** `unsettled` lists the reads that found nothing and that more than one delete could explain. */
   | { readonly type: 'settled'; readonly unsettled: Int32Array }
   | { readonly type: 'inexplicable'; readonly reads: readonly UnexplainedEmptyRead[] }
   /** The operations depend on each other in a cycle. */
@@ -63,7 +63,7 @@ export function resolveEmptyReads(
   return { type: 'cyclic' };
 }
 
-/** The input shared by all rounds. */
+/** The input that all passes over the reads share. */
 interface Setting {
   readonly layout: SessionOrderedHistory;
   readonly source: Int32Array;
@@ -80,7 +80,7 @@ class Round {
   readonly #layout: SessionOrderedHistory;
   readonly #clocks: VectorClocks;
   readonly #unknown: VisibleWrites;
-  /** Whether this round inferred a delete that the clocks do not reflect yet. */
+  /** Whether this pass inferred a delete that the vector clocks do not reflect yet. */
   isNew = false;
   /**
    * The reads that no delete can explain. Only as many are kept as the explanation of a violation examines.

@@ -5,8 +5,9 @@ import type { SessionOrderedHistory } from './layout.ts';
 
 /**
  * The orders that every commit order must contain: session order, reads-from and the inferred orders, stored
- * as the predecessors of each operation. The nodes after the operations are the stand-in deletes of
- * inference.ts. The history is causally consistent exactly when the graph has no cycle (AWDIT, section 4).
+ * as the predecessors of each operation. The nodes after the operations are the placeholder deletes of
+ * inference.ts, one for each read that saw one of several deletes. The history is causally consistent exactly
+ * when the graph has no cycle (AWDIT, section 4).
  */
 export class OrderGraph {
   readonly layout: SessionOrderedHistory;
@@ -54,7 +55,9 @@ export class OrderGraph {
     return elementAt(this.#read, elementAt(this.#first, operation) + index - 2);
   }
 
-  /** Returns the reads that saw this write. For a stand-in delete, that is the read that it represents. */
+  /**
+   * Returns the reads that saw this write. For a placeholder delete, that is the read that it was added for.
+   */
   readersOf(operation: number): Int32Array {
     const { count } = this.layout;
     const standIn = operation - count;

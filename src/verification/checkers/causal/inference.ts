@@ -82,7 +82,7 @@ export function inferOrders(
     orderBefore(seenDeletes, key, reads.filter(hasSeenValue));
   });
 
-  // Most stand-in deletes precede no write. They cannot be on a cycle, so their predecessors are omitted.
+  // Most placeholder deletes precede no write. They cannot be on a cycle, so their predecessors are omitted.
   const precedesWrite = new Uint8Array(unsettled.length);
   for (const from of inferred.from.view()) {
     if (from >= count) precedesWrite[from - count] = 1;

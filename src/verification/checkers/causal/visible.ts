@@ -10,7 +10,7 @@ import type { SessionOrderedHistory } from './layout.ts';
 export class VisibleWrites {
   /** The range of runs for each key: from `first[key]` up to, but excluding, `first[key + 1]`. */
   readonly first: Int32Array;
-  /** The session of each run. */
+  /** The session of each run, which is the sequence of writes to one key that are visible in one session. */
   readonly session: Int32Array;
   /** The entries of all runs: a write, and the operation at which it becomes visible. */
   readonly writes: Int32Array;

@@ -11,7 +11,7 @@ export type LinearizabilityVerdict<Input, Output> =
   | { readonly type: 'undecided'; readonly steps: number };
 
 export interface LinearizabilityOptions {
-  /** The most calls of the model's `step`, for all parts of the history together. */
+  /** The maximum number of calls of the model's `step`, for all partitions of the history together. */
   readonly stepsMax?: number;
 }
 

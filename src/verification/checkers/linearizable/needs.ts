@@ -36,7 +36,7 @@ export class PendingDependencies<State, Input, Output> {
     }
   }
 
-  /** Steps of the model so far. */
+  /** The number of times that the model's `step` has been called so far. */
   get steps(): number {
     return this.#steps;
   }

@@ -45,7 +45,7 @@ export class LinearizationSearch<State, Input, Output> {
   /** The next candidate: a call from the list or, when none is left, a group of pending operations. */
   #cursor = 0;
   #group = 0;
-  /** The number of placed operations that have a response. */
+  /** The number of operations with a response that the order being tried contains. */
   #placed = 0;
   #steps = 0;
   #best: Move<State>[] = [];
@@ -65,7 +65,7 @@ export class LinearizationSearch<State, Input, Output> {
     this.#settle();
   }
 
-  /** Steps of the model so far. */
+  /** The number of times that the model's `step` has been called so far. */
   get steps(): number {
     return this.#steps + this.#needs.steps;
   }
@@ -84,7 +84,10 @@ export class LinearizationSearch<State, Input, Output> {
     return 'linearizable';
   }
 
-  /** Places the next operation that leads to an unvisited configuration. Returns false if there is none. */
+  /**
+   * Appends to the order the next operation that leads to an unvisited configuration. Returns false if there
+   * is none.
+   */
   #advance(): boolean {
     for (; this.#list.isCall(this.#cursor); this.#cursor = this.#list.after(this.#cursor)) {
       if (this.#try(this.#list.operationOf(this.#cursor), none)) return true;

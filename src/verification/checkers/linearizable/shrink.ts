@@ -45,7 +45,10 @@ export class CounterExampleShrinker<State, Input, Output> {
     return this.#core;
   }
 
-  /** Tries to narrow the core to the last few operations that were called before the stuck one returned. */
+  /**
+   * Tries to narrow the counter-example to the last few operations that were called before the return of the
+   * one that cannot be linearized.
+   */
   #narrow(): void {
     const { returnMs } = must(stuckOperationOf(this.#core).answer, 'an answer');
     const called = this.#part

@@ -120,7 +120,7 @@ function vectorName(vector: ReadonlyMap<string, number>): string {
     .join(' ');
 }
 
-/** Orders versions by stamp, then by dot. */
+/** Orders versions by timestamp, and then by record id (origin and sequence). */
 function compare(one: Version, two: Version): number {
   if (one.stamp !== two.stamp) return one.stamp - two.stamp;
   if (one.origin !== two.origin) return one.origin < two.origin ? -1 : 1;

@@ -58,9 +58,9 @@ export interface CallableOperation {
 export interface DescribedOperation extends CallableOperation {
   /** The route, such as `/carts/:id/items`. Its segments hint at which kind of entity each id refers to. */
   readonly path: string;
-  /** Describes `Call.input`, in any nesting. References point into its `$defs`. */
+  /** The schema of `SimulatedCall.input`, in any nesting. References point into its `$defs`. */
   readonly input?: JsonSchema | undefined;
-  /** Describes `Call.headers`. */
+  /** The schema of `SimulatedCall.headers`. */
   readonly headers?: JsonSchema | undefined;
   readonly auth: 'none' | 'optional' | 'required';
   /** Only other services call it, so it is explored apart from the public operations. */

@@ -120,7 +120,10 @@ function gatewayUserOf({ name, token = '' }: Caller): CallOptions['user'] {
   }
 }
 
-/** A client without retries, circuit breakers or any other state that would outlast a trial. */
+/**
+ * A client without retries, circuit breakers or any other state that would carry over from one trial (a
+ * single run of the calls under test) to the next.
+ */
 function directClient(api: Api, options: CallOptions, { run, address }: CallDestination): object {
   // A call with a token may need the gateway, because only the gateway can turn a token into a user.
   const hasToken = Object.keys(options.headers ?? {}).some((name) => /^authorization$/i.test(name));

@@ -6,7 +6,7 @@ type Spending = Pick<ExplorationSessionProvider, 'trials' | 'starts' | 'work'>;
 
 /**
  * Bounds an exploration of generated calls. It counts trials and simulated events, not time, so that the
- * result does not depend on the machine. A script is always explored to its end.
+ * result does not depend on the machine. A fixed sequence of calls is always explored to its end.
  */
 export class ExplorationBudget {
   /** The operations whose checks have used up their share of the work. */

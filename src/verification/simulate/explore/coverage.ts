@@ -105,8 +105,8 @@ export class ExplorationCoverage {
   }
 
   /**
-   * Returns an operation's most common refusal. Every walk begins signed out, so 401 is returned only if
-   * there was no other refusal.
+   * Returns an operation's most common refusal. Every random walk (a sequence of generated calls) begins
+   * signed out, so 401 is returned only if there was no other refusal.
    */
   #commonestRefusalOf(operation: string): string | undefined {
     const counts = Object.entries(this.outcomes[operation] ?? {});

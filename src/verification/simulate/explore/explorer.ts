@@ -27,7 +27,7 @@ export interface StateExplorerOptions {
   readonly source: CallSource;
   readonly seed: number;
   readonly faults: readonly FaultKind[];
-  /** Tables, columns and outside hosts that are not compared. */
+  /** Tables, columns and hosts of external APIs that are not compared. */
   readonly ignore: readonly string[];
   /** The id of a finding at which to stop. */
   readonly until: string | undefined;
@@ -39,8 +39,9 @@ export interface StateExplorerOptions {
 }
 
 /**
- * Finds bugs without an invariant, by comparing disturbed calls with undisturbed ones from the same state.
- * It walks from the initial state, one call at a time, and examines the calls that are possible at each step.
+ * Finds bugs without an invariant, by comparing calls that get a fault or a concurrent call with the same
+ * calls run alone from the same state. It walks from the initial state, one call at a time, and examines the
+ * calls that are possible at each step.
  */
 export class StateExplorer {
   readonly #options: StateExplorerOptions;

@@ -44,7 +44,7 @@ export class ExplorationFrontier {
     }
   }
 
-  /** The branch that has waited longest. */
+  /** The unexplored call, from which a later random walk can begin, that has waited longest. */
   get next(): UnexploredBranch | undefined {
     return this.#branches.values().next().value;
   }

@@ -9,8 +9,8 @@ export const limits = {
   workPerOperation: 40_000,
   workPerStartedProcess: 500,
   /**
-   * Exploration ends after a number of walks that find no new behaviour. That number is the count of
-   * operations that write, clamped to these bounds.
+   * Exploration ends after a number of random walks (sequences of generated calls) that find no new
+   * behaviour. That number is the count of operations that write, clamped to these bounds.
    */
   idleWalksMin: 3,
   idleWalksMax: 6,

@@ -19,7 +19,7 @@ export interface VisitedFaultPoint extends FaultPoint {
   readonly isDuringHold: boolean;
 }
 
-/** A request that an outside API has carried out. */
+/** A request that an external API has carried out. */
 export interface ExternalApiEffect {
   readonly host: string;
   readonly request: string;
@@ -29,7 +29,7 @@ export interface ExternalApiEffect {
   readonly response: unknown;
 }
 
-/** What a trial did. */
+/** The observed results of a trial, which is one run of some calls from a known state. */
 export interface TrialObservation {
   /** In the order in which the calls were sent. */
   readonly replies: readonly CallReply[];
@@ -95,7 +95,8 @@ export const oldValuesOf = (tables: RowsByTable): Set<string> =>
 const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
 
 /**
- * Returns the outside requests that had an effect: no reads, and no repeats that the API would deduplicate.
+ * Returns the requests to external APIs that had an effect: no reads, and no repeats that the API would
+ * deduplicate.
  */
 export function externalEffectsOf(
   host: string,

@@ -65,7 +65,7 @@ export class State {
     return observation;
   }
 
-  /** Runs calls one at a time, undisturbed. The result is remembered. */
+  /** Runs calls one at a time, without faults. The result is cached. */
   async serial(...given: SerialAction[]): Promise<TrialObservation> {
     const actions = given.filter((action) => action !== 0);
     const key = stringifyLeniently(

@@ -34,7 +34,10 @@ function pseudoCall(
   };
 }
 
-/** Makes the work of this name due, or passes the deadlines of this name. */
+/**
+ * Returns a pseudo-call that makes the delayed work of this name due, or moves the clocks past the deadlines
+ * of this name.
+ */
 export function timerCall(name: string): SimulatedCall {
   if (isApplicationTimerName(name)) return applicationTimerCall(name);
   const isDeadline = name.startsWith(deadlinePrefix);

@@ -41,7 +41,7 @@ export class TimerWriteTracker {
     this.#quietMs = Math.max(this.#quietMs, Math.min(2 * delayMs, this.#carefulQuietMs));
   }
 
-  /** Whether a point belongs to periodic work, not to the calls. */
+  /** Whether a fault point belongs to the application's periodic work, as opposed to the calls under test. */
   readonly isNoise = (point: FaultPoint): boolean => {
     if (point.kind === 'read' && this.#polls.size > 0 && this.#polls.has(statementOf(point))) return true;
     const own = point.tables.filter((table) => !isPlatformTable(table));

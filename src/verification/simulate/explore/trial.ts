@@ -16,11 +16,14 @@ export type FaultInjector = (
 export interface TrialSettings {
   readonly aliases: ReplayIdTranslator;
   readonly quietMs: number;
-  /** Whether a point belongs to periodic work, not to the calls. */
+  /** Whether a fault point belongs to the application's periodic work, as opposed to the calls under test. */
   isNoise(point: FaultPoint): boolean;
 }
 
-/** Sends calls to a running system, and disturbs one point. It runs in the client's simulated process. */
+/**
+ * One trial: it sends calls to a running system, and injects a fault at one fault point. It runs in the
+ * client's simulated process.
+ */
 export class ExplorationTrial {
   readonly run: SimulationRun;
   readonly points: VisitedFaultPoint[] = [];

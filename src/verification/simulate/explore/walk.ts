@@ -40,7 +40,10 @@ export interface RandomWalkOptions {
   readonly coverage: ExplorationCoverage;
   readonly frontier: ExplorationFrontier;
   readonly random: Prng;
-  /** The number of steps, apart from new ones and those that add users or approach a quota. */
+  /**
+   * The number of calls in the random walk, not counting new steps and those that add users or approach a
+   * quota.
+   */
   readonly depth: number;
   /** How many users sign up and sign in first. */
   readonly userCount: number;

@@ -21,7 +21,10 @@ const probesMax = 40;
 const variedReadChance = 0.3;
 /** How many variants of a call, with other enum and boolean values, are tried at one step. */
 const choicesPerStep = 3;
-/** Where there are public operations, one walk in this many calls the internal ones. */
+/**
+ * If there are public operations, one random walk (a sequence of generated calls) in this many calls the
+ * internal operations.
+ */
 const internalWalkPeriod = 3;
 
 type Knowledge = Pick<CallSourceContext, 'history' | 'tables' | 'given' | 'random'>;

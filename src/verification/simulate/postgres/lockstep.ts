@@ -36,7 +36,7 @@ export class LockstepPostgres {
     for (const polls of this.#polls.values()) polls.forget();
   }
 
-  /** Serves a connection. With `database`, the client gets that one whichever it names. */
+  /** Serves a connection. If `database` is given, the client gets that database, whichever one it names. */
   accept(world: RunFaultsAndLog, endpoint: VirtualEndpoint, database?: string): void {
     const close = (): void => endpoint.close();
     const data = (bytes: Buffer): boolean => {

@@ -57,7 +57,7 @@ export const isWarning = (check: CheckName): boolean => check in warnings;
 export const findingId = (check: CheckName, subject: string): string =>
   `${check}:${subject.replace(/[^\w./]+/g, '-').replace(/^-|[-.]+$/g, '')}`;
 
-/** A changed row, an outside request or a response. */
+/** One line of a result in a report: a changed row, a request to an external API, or a response. */
 export interface ResultLine {
   readonly text: string;
   /** Whether this line is missing from the result that it is compared with. */
@@ -109,7 +109,7 @@ export interface Exploration {
   /** The operations that succeeded at least once. */
   readonly reached: readonly string[];
   readonly unreached: readonly UnreachedOperation[];
-  /** The outcomes of undisturbed calls. */
+  /** The outcomes of the calls that ran without faults. */
   readonly outcomes: OutcomeCounts;
   /** The number of ordered pairs of operations that were raced, one running while the other was paused. */
   readonly pairs: number;

@@ -1,4 +1,4 @@
-/** The style sheet of a report's page. */
+/** The style sheet of an HTML report. */
 export const reportStylesheet = `
 :root {
   color-scheme: light dark;

@@ -4,7 +4,10 @@ import { limits } from '../limits.ts';
 /** A frame from a client, such as `{"type":"chat_message","message":"Hello","id":"any"}`. */
 export type ClientFrame =
   | { readonly type: 'message'; readonly text: string; readonly id: string | undefined }
-  /** Only live clients send `{"type":"typing"}` and `{"type":"read","seq":17}`. */
+  /**
+   * Only clients that have asked for live events (presence, typing and read marks) send `{"type":"typing"}`
+   * and `{"type":"read","seq":17}`.
+   */
   | { readonly type: 'typing' }
   | { readonly type: 'read'; readonly seq: number }
   /** An invalid frame. `id` identifies the refused message. */

@@ -123,7 +123,7 @@ export function snapshotHeader(parts: HeaderParts = {}): Buffer {
   );
 }
 
-/** The write that last set a member's register. */
+/** The write that last set whether an address is a member, or which node is bound to it. */
 export interface RegisterWrite {
   readonly rank?: number;
   readonly stamp: number;
@@ -141,7 +141,10 @@ export function incarnationEntry(origin: string, node: string, start: number, st
   return concatBytes(encodeId(origin), encodeId(node), varint(start), varint(stamp));
 }
 
-/** Encodes a claim: at sequence `at`, `claimer` had applied `origin` up to `covers`. */
+/**
+ * Encodes a progress report (a claim): at its own sequence number `at`, `claimer` had applied the records of
+ * `origin` up to `covers`.
+ */
 export function claimEntry(claimer: string, origin: string, at: number, covers: number): Buffer {
   return concatBytes(encodeId(claimer), encodeId(origin), varint(1), varint(at), varint(covers));
 }

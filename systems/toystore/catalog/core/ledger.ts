@@ -13,7 +13,7 @@ export interface Order {
 
 /** The decision on a request. */
 export interface ReservationDecision {
-  /** `settled` means that the request finished long ago and its verdict was discarded. */
+  /** `settled` means that the request finished long ago and its stored outcome was discarded. */
   readonly verdict: ReservationOutcome | { readonly kind: 'settled' };
   /** Must be committed before the verdict is returned. Undefined if nothing changes. */
   readonly entry?: LedgerEntry;

@@ -2,9 +2,9 @@ import { limits } from '../limits.ts';
 import type { RequestId, ReservationOutcome } from './entries.ts';
 
 /**
- * The verdicts of requests, so that a repeated request gets the same one. A client that numbers its requests
- * reports the number below which all are settled; those are forgotten, and refused. Of unsettled requests,
- * the oldest are evicted at the limit.
+ * The outcomes of reservation requests, so that a repeated request gets the same one. A client that numbers
+ * its requests reports the number below which all are finished (settled); those are forgotten, and refused.
+ * Of the other requests, the oldest are evicted at the limit.
  */
 export class ReservationOutcomes {
   /** Verdicts in arrival order, oldest first. */

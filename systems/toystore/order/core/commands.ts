@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 
 /**
- * The book's commands in the replicated log, and their results. A format stays readable forever once it is
- * written, so a change gets a new number.
+ * The order book's commands in the replicated log, and their results. A format stays readable forever once it
+ * is written, so a change gets a new number.
  */
 
 /** 32 hexadecimal digits: a digest of the client's Idempotency-Key. */

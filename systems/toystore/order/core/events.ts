@@ -9,7 +9,7 @@ import type {
 export type CoordinatorEvent = CoordinatorInput & { readonly nowMs: number };
 
 export type CoordinatorInput =
-  /** This replica leads, and its book has everything that was ever committed. */
+  /** This replica is the leader, and its `OrderBook` has every command that was ever committed. */
   | { readonly type: 'leading' }
   /** This replica is no longer the leader. */
   | { readonly type: 'following' }

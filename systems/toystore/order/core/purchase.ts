@@ -20,7 +20,9 @@ export type PurchaseStage =
   | 'releasing'
   | 'closing';
 
-/** The leader's volatile state of a request, in addition to the book. */
+/**
+ * The leader's in-memory state of a purchase request, in addition to what the replicated `OrderBook` holds.
+ */
 export class Purchase {
   readonly key: IdempotencyDigest;
   readonly name: string;

@@ -12,7 +12,7 @@ export interface UnresolvedPurchase {
   readonly isAbandoned: boolean;
 }
 
-/** The contents of a book at one point in time. */
+/** The contents of an `OrderBook` at one point in time. */
 export interface OrderBookSnapshot {
   /** See `OrderBook`; 0 when there was no request yet. */
   readonly offset: number;

@@ -44,7 +44,7 @@ function buyerProblems(
   return isSame ? [] : [`${key} ordered ${quantity} ${name}: ${JSON.stringify(order)}`];
 }
 
-/** Checks that each key has at most one order and that all replicas have the same book. */
+/** Checks that each key has at most one order, and that all replicas have the same `OrderBook`. */
 function bookProblems({ nodes, buyers }: OrderSimulation): string[] {
   const [first, ...others] = nodes.map(({ book }) => book);
   const orders = must(first, 'a replica').orders.length;

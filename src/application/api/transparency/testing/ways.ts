@@ -21,7 +21,7 @@ const App = defineApi('app', {
   remote: terms,
 });
 
-/** Every way in which a handler gets a `tx`. */
+/** The names of all the kinds of handler that get a transaction (`tx`). */
 export const transactionSources = [...Object.keys(App.operations), 'job', 'consumer'];
 
 function serviceOf(migrations, work) {
@@ -53,7 +53,10 @@ function serviceOf(migrations, work) {
   });
 }
 
-/** Starts a service on PostgreSQL that can call `work(id, tx)` in each of the ways. */
+/**
+ * Starts a service on PostgreSQL that can call `work(id, tx)` from each kind of handler in
+ * `transactionSources`.
+ */
 export async function startTransactionSourcesService(migrations, work) {
   const place = await newPostgres();
   const options = { database: async () => place, env: { LOG_LEVEL: 'silent' } };

@@ -76,7 +76,9 @@ export class ServiceChain {
     return { id, ...outcome, startedAtMs, endedAtMs: epochMs() };
   }
 
-  /** Returns the ledger entries of a service's instances for one request, in order. */
+  /**
+   * Returns the entries that a service's instances wrote to the `RequestLedger` for one request, in order.
+   */
   notes(what: RequestLedgerEntry['what'], service: string, id: string): RequestLedgerEntry[] {
     return this.ledger.entries().filter((entry) => {
       return entry.what === what && entry.id === id && entry.by.startsWith(`${service}-`);

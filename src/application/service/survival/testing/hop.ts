@@ -1,6 +1,6 @@
-// The instances of one service of a chain, each with calls of its own, in one process. Every request is
-// passed on to the next service; the last one does what the request specifies. Environment: NAME, COUNT,
-// NEXT, NEXT_COUNT, LEDGER, HOLDFAST_REGISTRY.
+// Runs the instances of one service of a chain in one process, each with its own `Calls` client. Every
+// request is passed on to the next service; the last one does what the request specifies. Environment: NAME,
+// COUNT, NEXT, NEXT_COUNT, LEDGER, HOLDFAST_REGISTRY.
 
 import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import { HoldfastError, must } from '../../../../foundation/std/index.ts';

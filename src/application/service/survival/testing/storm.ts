@@ -50,7 +50,7 @@ export async function failureStormScenario({ trouble, lastsMs, perS }: StormOpti
       attempts,
       /** The requests that the instances themselves counted. */
       seen,
-      /** The allowed attempts, not counting the budget's initial balance. */
+      /** The number of attempts that the retry budget allows, not counting its initial balance. */
       allowed,
       /** Retries of unsent requests cost no budget while another instance is out of backoff. */
       freeMax: fleet.instances.length * Math.ceil(1 + shorterPauses + lastedMs / pauseMaxMs),

@@ -82,7 +82,10 @@ drop(service, id, lease, 'withdrawn')
 return word(1)
 `;
 
-/** Ends warming and drops expired leases. Its reply ends with any change of self-preservation. */
+/**
+ * Ends the warm-up and drops expired leases. Its reply ends with any change of self-preservation (the
+ * suspension of expiry when most leases expire together).
+ */
 const tick = ({ massExpiryHoldMs, massExpiryRecoverMs }: ScriptSettings): string => `
 if warm and clock >= warm then
   warm = nil

@@ -1,7 +1,7 @@
 // Runs an unmodified Compose file on a bridge network with DNS, without Docker Engine. The real Docker
 // Compose talks to a stand-in for the engine's API (main.ts), which makes containers out of Linux namespaces.
 //
-//   const bridge = await Bridge.start();           // its image is a copy of the working tree
+//   const bridge = await FakeDockerHost.start();           // its image is a copy of the working tree
 //   await bridge.compose(['up', '-d', '--wait']);  // in `bridge.project`, which holds compose.yaml
 //   await fetch(`http://${await bridge.published(8000)}/echo-a/health`);
 //   await bridge.holdfast(['drill', 'kill', '--compose']);  // `bridge.env` has a `docker` in PATH

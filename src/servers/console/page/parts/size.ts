@@ -1,6 +1,6 @@
 import { type RefObject, useLayoutEffect, useRef, useState } from 'react';
 
-/** In pixels. */
+/** An element's size, in pixels. */
 export interface Size {
   readonly width: number;
   readonly height: number;

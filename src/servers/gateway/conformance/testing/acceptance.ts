@@ -4,7 +4,7 @@ import { conformanceCases } from './cases/index.ts';
 import { knownDeviations, type ServerUnderTestKind } from './otherwise.ts';
 import { type ObservedOutcome, probe, type ServerUnderTest } from './probe.ts';
 
-/** Sends every request of the table to the subject, and checks the outcome. */
+/** Sends the request of every conformance case to the server under test, and checks the outcome. */
 export function conformanceAcceptance(
   kind: ServerUnderTestKind,
   start: () => Promise<ServerUnderTest>,

@@ -4,8 +4,8 @@ import { startHaproxy, startNginx } from './peers.ts';
 import { type ObservedOutcome, probe } from './probe.ts';
 
 /**
- * Sends the whole table to the gateway, nginx and HAProxy, and prints the rows on which their responses
- * differ: `node src/servers/gateway/conformance/testing/compare.ts`. It needs both programs.
+ * Sends every conformance case to the gateway, nginx and HAProxy, and prints the cases in which their
+ * responses differ: `node src/servers/gateway/conformance/testing/compare.ts`. It needs both programs.
  */
 const upstream = await startUpstream();
 const subjects = [await startGateway(), await startNginx(upstream), await startHaproxy(upstream)];

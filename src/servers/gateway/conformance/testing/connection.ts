@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { MessageStream } from '../../../../network/http1/testing/index.ts';
 
-/** The timeout for a subject that neither responds nor closes. */
+/** The timeout for a server under test that neither responds nor closes the connection. */
 const waitMsMax = 5_000;
 /** A raw client connection. */
 export class ProbeConnection {

@@ -12,7 +12,10 @@ const differences = (
 ): ReadonlyMap<string, KnownDeviation> =>
   new Map(groups.flatMap(([why, expected, names]) => names.map((name) => [name, { expected, why }])));
 
-/** The rows on which a subject deviates from the table, and why that is harmless. */
+/**
+ * The conformance cases in which a server under test deviates from the expected outcome, and why that is
+ * harmless.
+ */
 export const knownDeviations: Readonly<Record<ServerUnderTestKind, ReadonlyMap<string, KnownDeviation>>> = {
   reader: differences([
     'It only reads: which paths and methods there are is decided behind it.',

@@ -10,7 +10,10 @@ export interface ReceivedRequest {
 
 export interface ServerUnderTest {
   readonly port: number;
-  /** All requests that reached the subject's upstream, or the subject itself if it has none. */
+  /**
+   * All requests that reached the upstream of the server under test, or that server itself if it has no
+   * upstream.
+   */
   readonly heard: ReceivedRequest[];
   stop(): Promise<void>;
 }

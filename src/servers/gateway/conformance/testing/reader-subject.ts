@@ -5,7 +5,10 @@ import type { ReceivedRequest, ServerUnderTest } from './probe.ts';
 
 const bodyBytesMax = 1024 * 1024;
 
-/** The codec alone behind a socket. It responds with what it parsed, or with the parse error. */
+/**
+ * Starts a server that consists of the HTTP parser alone. It responds with what it parsed, or with the parse
+ * error.
+ */
 export async function startReaderServer(): Promise<ServerUnderTest> {
   const heard: ReceivedRequest[] = [];
   const server = createServer((socket) => serve(socket, heard)).listen(0, '127.0.0.1');

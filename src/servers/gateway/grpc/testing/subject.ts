@@ -52,7 +52,7 @@ export const echoHandlers = {
   },
 };
 
-/** An instance of the subject behind the gateway. */
+/** An instance of the test gRPC service behind the gateway. */
 export class GrpcTestInstance {
   readonly grpc: GrpcServer;
   /** The flow-control window is small, so that the gateway has to apply backpressure to its client. */

@@ -16,7 +16,7 @@ export async function startRegistry(env: Variables): Promise<RegistryUnderTest> 
   return new RegistryUnderTest(service, logged);
 }
 
-/** What is listed of a service. */
+/** Returns the instances that the registry lists for a service. */
 // biome-ignore lint/suspicious/noExplicitAny: tests look into instances of any shape
 export async function listedInstances(registry: RegistryUnderTest, service: string): Promise<any[]> {
   return (await registry.ask('GET', `/v1/services/${service}`)).body.instances;

@@ -13,7 +13,7 @@ const register = registerModel();
 
 /**
  * A key-value store in which each key is a separate, initially empty register, and is checked as its own
- * part.
+ * partition of the history.
  */
 export const keyValueModel: Model<RegisterValue, KeyValueInput, RegisterOutput> = {
   ...register,

@@ -137,7 +137,7 @@ function wasSwept(comparison: TrialComparator, early: CheckViolation, late: Chec
 const writesOf = (points: readonly VisitedFaultPoint[]): VisitedFaultPoint[] =>
   points.filter(isApplicationCommit);
 
-/** How many more writes the disturbed trial had than running the call once. */
+/** How many more writes the trial with an injected fault had than one run of the call without faults. */
 const writeCountOf = ({ found, allowed }: CheckViolation): number =>
   writesOf(found.points).length - writesOf(allowed[0]?.[1].points ?? []).length;
 
@@ -282,7 +282,10 @@ function isTakenForSuccess(
   );
 }
 
-/** Whether an outside payment succeeded, but the application behaves exactly as if it had been declined. */
+/**
+ * Whether a payment at an external API succeeded, but the application behaves exactly as if it had been
+ * declined.
+ */
 async function isTakenForRefusal(
   state: State,
   { call, point }: Interruption,
