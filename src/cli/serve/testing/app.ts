@@ -4,11 +4,11 @@ const fileOf = (name: string): string => new URL(`./${name}.ts`, import.meta.url
 
 /** A config of three services on free ports. `rest` is TypeScript: further members of the config. */
 export const appConfigText = (rest = ''): string => `
-  import { Desk, Store } from '${fileOf('contracts')}';
+  import { DeskApi, StoreApi } from '${fileOf('contracts')}';
   export default {
     services: {
-      desk: { module: new URL('${fileOf('desk')}'), api: Desk },
-      store: { module: new URL('${fileOf('store')}'), api: Store },
+      desk: { module: new URL('${fileOf('desk')}'), api: DeskApi },
+      store: { module: new URL('${fileOf('store')}'), api: StoreApi },
       accounts: { module: new URL('${fileOf('accounts')}') },
     },
     gateway: { port: 0, auth: { service: 'accounts' } },
