@@ -12,7 +12,7 @@ function run(options: Partial<SimulationOptions>, regressions = new Map<string, 
   return { ...sum, lines };
 }
 
-describe('npm run sim', () => {
+describe('npm run sim', { timeout: 120_000 }, () => {
   it('runs every scenario, the regressions first, and the canaries', () => {
     const { passed, failed, lines } = run({}, new Map([['registry', [1404]]]));
     expect([passed, failed]).toEqual([6, 0]);

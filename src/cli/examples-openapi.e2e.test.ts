@@ -15,10 +15,10 @@ async function start(name: string, env = {}): Promise<{ url: string; folder: Tes
 }
 
 it('the toy store sends only responses that its OpenAPI document describes', async () => {
-  const { Toystore } = await system('toystore/front-end/contract.ts');
+  const { ToystoreApi } = await system('toystore/front-end/contract.ts');
   const { url } = await start('toystore');
   const known = [{ name: 'Tux', toy: 'Tux', number: '0', quantity: 1 }];
-  const statuses = await checkConformance(Toystore, { url, known });
+  const statuses = await checkConformance(ToystoreApi, { url, known });
   const [found, all] = [expect.arrayContaining([200, 404]), [200, 400, 404]];
   const purchases = { buy: all, buyToy: all, buyNamed: all, buyByPath: all };
   // The default seed reaches a success and every failure that a request alone can cause.

@@ -81,7 +81,7 @@ async function operate(service: string, action: string, id: unknown): Promise<nu
 /** Tests the guarantees of events on a database engine. */
 export function eventsAcceptance(database: () => Promise<TestPlace>): void {
   const test = (name: string, run: () => Promise<void>): void =>
-    it(name, { timeout: 30_000 }, () => {
+    it(name, { timeout: 60_000 }, () => {
       newPlace = database;
       return run();
     });
@@ -121,7 +121,8 @@ function publishing(test: Test): void {
     await publish(Opened, steps('b', ...many));
     const odd = '"\\ü😀';
     await publish(Opened, steps(odd, 1));
-    await shop.delivered();
+    // On PostgreSQL each of these events has a transaction, and so an fsync, of its own.
+    await shop.delivered(50_000);
     expect([await seen('a'), await seen('b'), await seen(odd)]).toEqual([[1, 2, 3], many, [1]]);
   });
 

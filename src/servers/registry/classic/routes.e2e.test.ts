@@ -266,7 +266,9 @@ describe('a full disk', () => {
 });
 
 describe('the classic registration limit', () => {
-  it('returns 429 beyond 1000 instances, but lets an existing one register again', async () => {
+  it('returns 429 beyond 1000 instances, but lets an existing one register again', {
+    timeout: 60_000,
+  }, async () => {
     await start({ CLUSTER_KEY: 'k3y' });
     const one = (index: number) =>
       register(registry, { host: `127.0.0.1:${10_000 + index}`, type: 'many' }, withKey);

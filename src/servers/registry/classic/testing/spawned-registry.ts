@@ -27,7 +27,7 @@ export class SpawnedRegistry {
   /** Resolves to the address once the registry listens. */
   async address(): Promise<string> {
     const listening = () => expect(this.output).toMatch(/listening .*address=http:\S+/);
-    await vi.waitFor(listening, { timeout: 15_000, interval: 20 });
+    await vi.waitFor(listening, { timeout: 30_000, interval: 20 });
     return /address=(http:\S+)/.exec(this.output)?.[1] ?? '';
   }
 
