@@ -57,8 +57,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
         const isLast = !isRetryable || attempt === browserLimits.attemptsMax;
 
         try {
-          const url = baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path;
-          const response = await request(url, init);
+          const response = await request(baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path, init);
           const { status } = response;
 
           // A 4xx on a retried write is inconclusive, because the first attempt may have succeeded and caused
@@ -67,8 +66,8 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
           const isInconclusive = attempt > 1 && isUnkeyedWrite && isClientError;
           if (isInconclusive) break;
 
-          const isBadGateway = status === 502;
-          if (isLast || !isBadGateway) {
+          // Only 502 Bad Gateway is retried.
+          if (isLast || status !== 502) {
             // A browser reports a redirect with status 0, so the declared status is used instead.
             return { ...fromFetchResponse(response), status: status || (redirect as number) };
           }

@@ -95,7 +95,7 @@ function methodOf<Options extends FetchCallOptions>(
   };
 
   if (operation.stream) {
-    const items = (input: unknown, options?: Options) =>
+    return (input: unknown, options?: Options) =>
       readOperationStream(
         api,
         binding,
@@ -103,10 +103,16 @@ function methodOf<Options extends FetchCallOptions>(
         transport.pause,
         options?.signal,
       );
-    return items;
   }
 
-  const read = (received: ReceivedResponse): Promise<unknown> => readOutput(binding, received);
+  const read = async (received: ReceivedResponse): Promise<unknown> => {
+    const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
+    if (operation.download && !isJson) return received.fetched;
+    if (!operation.output || received.status === 204) return undefined;
+
+    return decodeOutput(operation.output, await received.json());
+  };
+
   const call = (input: unknown, options?: Options): Promise<unknown> => open(input, options).then(read);
 
   const response = async (input: unknown, options?: Options): Promise<unknown> => {
@@ -136,17 +142,7 @@ function headersOf(
   if (after !== undefined) headers['last-event-id'] = encodeURIComponent(after);
 
   for (const [name, value] of Object.entries(options?.headers ?? {})) {
-    if (value === undefined) continue;
-    const json = JSON.parse(JSON.stringify(value));
-    headers[name.toLowerCase()] = urlTextOf(json);
+    if (value !== undefined) headers[name.toLowerCase()] = urlTextOf(JSON.parse(JSON.stringify(value)));
   }
   return headers;
-}
-
-async function readOutput({ operation }: Binding, received: ReceivedResponse): Promise<unknown> {
-  const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
-  if (operation.download && !isJson) return received.fetched;
-  if (!operation.output || received.status === 204) return undefined;
-
-  return decodeOutput(operation.output, await received.json());
 }

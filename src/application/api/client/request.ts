@@ -64,8 +64,7 @@ export function createRequestWriter(
     return { path: fillPath(binding, texts, rivals) + searchOf(query), json: hasBody ? rest : undefined };
   };
 
-  const isAllInBody = hasBody && params.length === 0;
-  const write = isAllInBody ? (json: unknown) => ({ path, json }) : toUrl;
+  const write = hasBody && params.length === 0 ? (json: unknown) => ({ path, json }) : toUrl;
 
   return async (given) => {
     const form = operation.form && new FormData();
@@ -78,8 +77,8 @@ export function createRequestWriter(
     }
 
     const encoded: Encoded = write(json);
-    const hasFiles = input !== given;
-    if (!form || !hasFiles) return encoded;
+    // The input differs from the given one only if files were taken out of it.
+    if (!form || input === given) return encoded;
 
     form.set(jsonInputParameter, JSON.stringify(encoded.json));
     return { path: encoded.path, form };
