@@ -33,7 +33,7 @@ export type {
   ProbingReport,
 } from './core/probing-events.ts';
 export { Sequence } from './core/sequence.ts';
-export { RegistryViewCore } from './core/view.ts';
+export { ViewCore } from './core/view.ts';
 export type { ViewEffect, ViewEvent } from './core/view-events.ts';
 export { EmbeddedStore } from './driver/embedded-store.ts';
 export { type RedisAddress, redisAddress } from './driver/redis/address.ts';

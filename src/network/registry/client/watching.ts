@@ -1,7 +1,7 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
 import { describeError, drive, type Observe, unreachable } from '../../../foundation/std/index.ts';
 import type { DiscoveryView } from '../../calls/index.ts';
-import { RegistryViewCore } from '../core/view.ts';
+import { ViewCore } from '../core/view.ts';
 import type { ViewEffect, ViewEvent } from '../core/view-events.ts';
 import type { RegistryEvent } from '../events.ts';
 import { limits } from '../limits.ts';
@@ -23,12 +23,12 @@ interface ServiceWatchOptions {
 }
 
 /**
- * Drives the `RegistryViewCore` of one service: one watch stream to one registry at a time, shared by all
+ * Drives the `ViewCore` of one service: one watch stream to one registry at a time, shared by all
  * listeners.
  */
 export class ServiceWatch {
   readonly #options: ServiceWatchOptions;
-  readonly #core: RegistryViewCore;
+  readonly #core: ViewCore;
   readonly #step: (event: ViewEvent) => void;
   readonly #listeners = new Set<Listener>();
   #timer: Timer | undefined;
@@ -37,7 +37,7 @@ export class ServiceWatch {
   constructor(options: ServiceWatchOptions) {
     const { service, host, registries, confirmBeats } = options;
     this.#options = options;
-    this.#core = new RegistryViewCore({ service, registries, confirmBeats });
+    this.#core = new ViewCore({ service, registries, confirmBeats });
     this.#step = drive(this.#core, (effect) => this.#run(effect));
     this.#step({ type: 'start', nowMs: host.clock.nowMs() });
   }

@@ -5,7 +5,7 @@ import type { Instance } from '../../calls/index.ts';
 import { limits } from '../limits.ts';
 import type { WatchFrame } from '../watch-frame.ts';
 import { LeasesCore } from './leases.ts';
-import { RegistryViewCore } from './view.ts';
+import { ViewCore } from './view.ts';
 import type { ViewEffect, ViewEvent } from './view-events.ts';
 
 /** The random events between a registry and a watcher. */
@@ -31,7 +31,7 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
  * order and loses its tail when it breaks. During a `cut` the registry keeps running but is unreachable.
  */
 class World {
-  readonly #view = new RegistryViewCore({ service: 'a', registries: ['r'] });
+  readonly #view = new ViewCore({ service: 'a', registries: ['r'] });
   readonly #feed = drive<ViewEvent, ViewEffect>(this.#view, (effect) => this.#run(effect));
   readonly #alive = new Map<string, Instance>();
   #nowMs = 0;

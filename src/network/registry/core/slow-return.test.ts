@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { LeasesCore } from './leases.ts';
-import { RegistryViewCore } from './view.ts';
+import { ViewCore } from './view.ts';
 
 const instanceOf = (index) => ({
   id: `a-${index}`,
@@ -18,7 +18,7 @@ function listedAfterRestart(count, returnsAtMs) {
     service: 'a',
     instance: instanceOf(index),
   }));
-  const watcher = new RegistryViewCore({ service: 'a', registries: ['first', 'second'] });
+  const watcher = new ViewCore({ service: 'a', registries: ['first', 'second'] });
   const frame = {
     type: 'snapshot',
     position: { epoch: 'old', revision: count },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DiscoveryView, Instance } from '../../calls/index.ts';
 import type { Change, WatchFrame } from '../watch-frame.ts';
-import { RegistryViewCore } from './view.ts';
+import { ViewCore } from './view.ts';
 import type { ViewEffect, ViewEvent } from './view-events.ts';
 
 const instance = (id: string, incarnation = 'i1', extra: Partial<Instance> = {}): Instance => ({
@@ -41,13 +41,13 @@ function line(effect: ViewEffect): string {
 }
 
 class Session {
-  readonly core: RegistryViewCore;
+  readonly core: ViewCore;
   nowMs = 0;
   wakeMs: number | undefined;
   attempt = 0;
 
   constructor(...registries: string[]) {
-    this.core = new RegistryViewCore({
+    this.core = new ViewCore({
       service: 'a',
       registries: registries.length === 0 ? ['r1'] : registries,
     });

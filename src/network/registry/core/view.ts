@@ -25,7 +25,7 @@ interface Due {
  * remove an instance; after that the list is the registry's. A silent stream counts as dead.
  * @internal
  */
-export class RegistryViewCore implements Core<ViewEvent, ViewEffect> {
+export class ViewCore implements Core<ViewEvent, ViewEffect> {
   readonly #service: string;
   readonly #registries: readonly string[];
   readonly #confirmBeats: number;
