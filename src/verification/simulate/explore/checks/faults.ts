@@ -282,10 +282,7 @@ function isTakenForSuccess(
   );
 }
 
-/**
- * Whether a payment at an external API succeeded, but the application behaves exactly as if it had been
- * declined.
- */
+/** Whether a payment at an external API succeeded, but the application behaves as if it was declined. */
 async function isTakenForRefusal(
   state: State,
   { call, point }: Interruption,
