@@ -75,7 +75,8 @@ describe('Timeline', () => {
 
   it('drops the events of a lifetime that has ended', () => {
     const timeline = new VirtualTimeline();
-    const [ends, goesOn] = [new EventOwner(), new EventOwner()];
+    const ends = new EventOwner();
+    const goesOn = new EventOwner();
     const ran: string[] = [];
     timeline.at(ends, 1, () => {
       ran.push('last');
@@ -90,7 +91,8 @@ describe('Timeline', () => {
 
   it('holds the events of a paused lifetime, and runs them in order on resume', () => {
     const timeline = new VirtualTimeline();
-    const [sleeper, world] = [new EventOwner(), new EventOwner()];
+    const sleeper = new EventOwner();
+    const world = new EventOwner();
     const ran: string[] = [];
     sleeper.pause();
     for (const name of ['a', 'b', 'c']) {

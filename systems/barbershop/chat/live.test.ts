@@ -5,7 +5,8 @@ import type { RecordingChatClient } from '../load/chatter.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 
 let chat: ChatInstances;
-let [anna, ben]: SignedInTestUser[] = [];
+let anna: SignedInTestUser;
+let ben: SignedInTestUser;
 let identifier = '';
 let id = 0;
 

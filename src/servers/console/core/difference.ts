@@ -12,7 +12,8 @@ export function tablesDeltaBetween(
   const set: Partial<Record<TableName, RowsByKey<unknown>>> = {};
   const gone: Partial<Record<TableName, string[]>> = {};
   for (const name of names) {
-    const [before, after]: RowsByKey<unknown>[] = [earlier[name], later[name]];
+    const before: RowsByKey<unknown> = earlier[name];
+    const after: RowsByKey<unknown> = later[name];
     const changed = Object.entries(after ?? {}).filter(([key, row]) => !isSame(row, before?.[key]));
     const lost = Object.keys(before ?? {}).filter((key) => after?.[key] === undefined);
     if (changed.length > 0) set[name] = Object.fromEntries(changed);

@@ -64,7 +64,8 @@ describe('RateLimiter', () => {
 
   it('shares its state through the table, and starts afresh if the name or rate differs', () => {
     const memory = RateLimitTable.memoryFor(100, [3, 4]);
-    const [here, there] = [new RateLimitTable(memory), new RateLimitTable(memory)];
+    const here = new RateLimitTable(memory);
+    const there = new RateLimitTable(memory);
     const rate = { name: 'a', perS: 1, burst: 2 };
     const [one, other] = [new RateLimiter(rate, here), new RateLimiter(rate, there)];
     expect([one, other, one, other].map((each) => each.take('x', 0).isAllowed)).toEqual([

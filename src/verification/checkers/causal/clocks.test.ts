@@ -13,7 +13,8 @@ it('incremental sweeps give the same vector clocks as one sweep with all sources
   for (let seed = 0; seed < seeds; seed++) {
     const layout = new SessionOrderedHistory(randomHistory(seed, 70));
     const { source, bad } = computeReadsFrom(layout);
-    const [known, clocks] = [source.slice(), new VectorClocks(layout)];
+    const known = source.slice();
+    const clocks = new VectorClocks(layout);
     const settled = resolveEmptyReads(layout, source, clocks, acknowledgedWrites(layout));
     if (bad !== undefined || settled.type !== 'settled') continue;
     if (source.some((write, read) => write !== known[read])) swept++;

@@ -8,7 +8,9 @@ const refused = (detail: string) => ({ detail });
 /** Acceptance tests of chat, for any database engine. */
 export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let chat: ChatInstances;
-  let [anna, ben, carl]: SignedInTestUser[] = [];
+  let anna: SignedInTestUser;
+  let ben: SignedInTestUser;
+  let carl: SignedInTestUser;
 
   const ask = async (method: string, path: string, by?: SignedInTestUser) => {
     const { status, body } = await chat.ask(method, path, by?.headers);

@@ -9,7 +9,9 @@ import { ChatInstances } from './chat-instances.ts';
 /** Acceptance tests of message history and read marks, for any database engine. */
 export function readingAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let chat: ChatInstances;
-  let [anna, ben, carl]: SignedInTestUser[] = [];
+  let anna: SignedInTestUser;
+  let ben: SignedInTestUser;
+  let carl: SignedInTestUser;
 
   const ask = async (method: string, path: string, by?: SignedInTestUser) => {
     const { status, body } = await chat.ask(method, path, by?.headers);
