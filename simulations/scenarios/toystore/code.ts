@@ -8,4 +8,4 @@ export interface Code extends OrderImplementation {
   readonly openCatalog: typeof openCatalog;
 }
 
-export const productionCode: Code = { openCatalog, Book: OrderBook, OrderReplica };
+export const productionCode: Code = { openCatalog, OrderBook, OrderReplica };

@@ -20,12 +20,15 @@ export function loadCode(mutant: Mutant): Code {
   const { service } = mutant;
   const load = <Part>(entry: string): Part =>
     loadMutant({ within: 'systems', folder: `toystore/${service}`, entry }, mutant) as Part;
-  if (service === 'catalog') return { ...productionCode, ...load<Pick<Code, 'openCatalog'>>('open.ts') };
-  return {
-    ...productionCode,
-    ...load<Pick<Code, 'Book'>>('core/book.ts'),
-    ...load<Pick<Code, 'OrderReplica'>>('order-replica.ts'),
-  };
+
+  // Each export is taken by name, so that a renamed one fails the run and is not replaced by the original.
+  if (service === 'catalog') {
+    const { openCatalog } = load<Pick<Code, 'openCatalog'>>('open.ts');
+    return { ...productionCode, openCatalog };
+  }
+  const { OrderBook } = load<Pick<Code, 'OrderBook'>>('core/book.ts');
+  const { OrderReplica } = load<Pick<Code, 'OrderReplica'>>('order-replica.ts');
+  return { ...productionCode, OrderBook, OrderReplica };
 }
 
 const catalogMutants: readonly Mutant[] = [

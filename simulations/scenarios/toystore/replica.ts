@@ -32,7 +32,7 @@ export interface OrderReply {
 
 /** The order service's own code, or a copy with a mistake in it. */
 export interface OrderImplementation {
-  readonly Book: typeof OrderBook;
+  readonly OrderBook: typeof OrderBook;
   readonly OrderReplica: typeof OrderReplica;
 }
 
@@ -64,7 +64,7 @@ export class SimulatedReplica {
     this.#simulation = simulation;
     this.#plan = plan;
     this.#code = code;
-    this.#book = new code.Book();
+    this.#book = new code.OrderBook();
     this.id = id;
     this.machine = simulation.host(replicaName(id));
     this.machine.boot((host) => {
@@ -84,7 +84,7 @@ export class SimulatedReplica {
 
   #run(host: Host): void {
     const { name } = this.machine;
-    const book = new this.#code.Book();
+    const book = new this.#code.OrderBook();
     let replica: OrderReplica | undefined;
     this.#book = book;
     openReplicatedLog(
