@@ -56,6 +56,7 @@ it('sends a call to the instance, and follows no redirect', async () => {
 });
 
 const referring = ($ref) => ({ openapi: '3.1.0', paths: { '/a': { $ref } } });
+const taking = (parameter) => ({ openapi: '3.1.0', paths: { '/a': { get: { parameters: [parameter] } } } });
 
 it.each([
   ['is not valid JSON or YAML', 'a: [b'],
@@ -65,6 +66,9 @@ it.each([
   ['which is never fetched', referring('https://real.invalid/a.json')],
   ['has a $ref to nothing', referring('#/missing')],
   ['leads to itself', referring('#/paths/~1a')],
+  ['has `in: "qeury"` in the parameter "page" of GET /a. Set it', taking({ name: 'page', in: 'qeury' })],
+  ['has no `in` in the parameter "page" of GET /a', taking({ name: 'page' })],
+  ['has no `in` in a parameter of GET /a', taking(null)],
 ])('refuses a document with "%s"', (message, content) => {
   expect(() => read(content)).toThrow(message);
 });

@@ -8,6 +8,7 @@ import { pathParameter, requestForRoute } from './route.ts';
 import { RequestSchemas } from './schemas.ts';
 
 const methods = ['get', 'put', 'post', 'delete', 'patch'];
+const parameterLocations = ['path', 'query', 'header', 'cookie'];
 const preferredTypes = [/json/, /urlencoded/, /^multipart/, /./];
 
 /** Reads an OpenAPI document. Each operation's input has a field for each parameter, and one named `body`. */
@@ -27,6 +28,7 @@ export function readOpenApi(file: string, service: string): DescribedOperation[]
           security: own.security ?? root.security,
           parameters: [...document.parts(item.parameters), ...document.parts(own.parameters)],
         };
+        checkParameters(file, `${method.toUpperCase()} ${path}`, operation.parameters);
 
         const [server] = document.parts(own.servers ?? item.servers ?? root.servers);
         return describe(document, schemas, operation, {
@@ -39,6 +41,19 @@ export function readOpenApi(file: string, service: string): DescribedOperation[]
 
   if (operations.length === 0) throwInvalidInputFile(file, 'has no operations under `paths`.');
   return operations;
+}
+
+function checkParameters(file: string, operation: string, parameters: readonly OpenApiObject[]): void {
+  for (const { name, in: location } of parameters) {
+    if (typeof location === 'string' && parameterLocations.includes(location)) continue;
+
+    const found = location === undefined ? 'no `in`' : `\`in: ${JSON.stringify(location)}\``;
+    const parameter = name === undefined ? 'a parameter' : `the parameter ${JSON.stringify(name)}`;
+    throwInvalidInputFile(
+      file,
+      `has ${found} in ${parameter} of ${operation}. Set it to one of ${parameterLocations.join(', ')}.`,
+    );
+  }
 }
 
 /** The path of a `servers` entry's URL, with its variables set to their defaults. Its host is ignored. */

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { METHODS } from 'node:http';
 import { basename, dirname, join } from 'node:path';
 import { parse as parseQuery } from 'node:querystring';
 import { parseCookie } from 'cookie';
@@ -45,7 +46,10 @@ const localHost = /^(localhost|127\.|\[::1\])|\.(localhost|local|test)$/;
 
 /** Returns the requests to the application, without assets and other origins. */
 export function readHar(file: string): RecordedExchange[] {
-  const calls = parseEntries(file).filter(isCall);
+  const entries = parseEntries(file);
+  checkMethods(file, entries);
+
+  const calls = entries.filter(isCall);
   const origin = applicationOrigin(calls);
   const own = calls.filter(({ request }) => new URL(request.url).origin === origin);
 
@@ -94,12 +98,34 @@ function parseEntries(file: string): Entry[] {
   );
 }
 
-function isCall({ request, response, _resourceType }: Entry): boolean {
-  const url = URL.parse(request.url);
-  if (!url?.protocol.startsWith('http')) return false;
+/** A recording also lists blocked requests and `data:` URLs, which may be incomplete. */
+function isAnsweredOverHttp({ request, response }: Entry): boolean {
+  const isHttp = URL.parse(request.url)?.protocol.startsWith('http') ?? false;
+  return isHttp && response.status >= 200;
+}
 
-  const isAnswered = response.status >= 200;
-  if (!isAnswered || toolPath.test(url.pathname)) return false;
+/** Without this check, a request with a corrupt method would be dropped as a preflight is. */
+function checkMethods(file: string, entries: readonly Entry[]): void {
+  for (const [index, entry] of entries.entries()) {
+    const { method } = entry.request;
+    if (!isAnsweredOverHttp(entry) || METHODS.includes(method.toUpperCase())) continue;
+
+    // Only the first word is quoted, because the rest may be a URL with credentials.
+    const shown = JSON.stringify(method.replace(/(?<=\s).+/s, '...'));
+    throwInvalidInputFile(
+      file,
+      `has ${shown} at log.entries.${index}.request.method, which is not an HTTP method. ` +
+        'Correct it, or save the recording again.',
+    );
+  }
+}
+
+function isCall(entry: Entry): boolean {
+  if (!isAnsweredOverHttp(entry)) return false;
+
+  const { request, response, _resourceType } = entry;
+  const url = new URL(request.url);
+  if (toolPath.test(url.pathname)) return false;
 
   const isWrite = /^(POST|PUT|PATCH|DELETE)$/i.test(request.method);
   if (isWrite) return _resourceType !== 'ping';

@@ -28,6 +28,11 @@ it('drops assets, preflights and other origins', () => {
   expect(operations.map(({ name }) => name)).toEqual(['POST /login']);
 });
 
+it('drops an unanswered request, whatever its method is', () => {
+  const blocked = { ...harEntry(' /orders'), response: { status: 0 } };
+  expect(read(harDocumentOf(blocked, signIn)).operations).toHaveLength(1);
+});
+
 it('carries ids by their names, and tokens and cookies, but no other equal number', async () => {
   const recording = read(
     harDocumentOf(
@@ -89,6 +94,11 @@ it.each([
   ['not valid JSON', '{"log": {"entr'],
   ['is a zip archive', 'PK\x03\x04'],
   ['At log.entries.0.request', harDocumentOf({})],
+  [
+    'has "P0ST" at log.entries.1.request.method, which is not an HTTP method',
+    harDocumentOf(signIn, harEntry('P0ST /orders')),
+  ],
+  ['has "" at log.entries.0.request.method', harDocumentOf(harEntry(' /orders'), signIn)],
   ['has no answered requests', harDocumentOf(harEntry('GET /a.css'))],
   [
     'nested more than 200 levels',
