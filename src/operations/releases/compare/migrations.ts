@@ -1,5 +1,6 @@
 import type { DeclaredMigration, DeclaredService } from '../declarations/wire.ts';
 import { breakingChange, type ReleaseChange, warningChange } from './change.ts';
+import { readStatements } from './statements.ts';
 import { applyDdlStatements, type SqlColumn, type SqlTable, type SqlTables } from './tables.ts';
 
 const removeLater =
@@ -73,14 +74,17 @@ function describePending(id: string, { isBreaking, statements }: DeclaredMigrati
       'It is marked as breaking, so an old instance cannot start again, and there is no rollback.';
     return [breakingChange(id, problem, 'Take a backup, stop the old instances first, and accept this.')];
   }
-  if (statements !== undefined) return [];
-  return [
-    warningChange(
-      id,
-      'Its function needs a database, so it was not checked.',
-      'Run `holdfast simulate --from`.',
-    ),
-  ];
+
+  const remedy = 'Run `holdfast simulate --from`.';
+  if (statements === undefined)
+    return [warningChange(id, 'Its function needs a database, so it was not checked.', remedy)];
+
+  if (statements.some((sql) => readStatements(sql).hasUncheckedBlock)) {
+    const problem =
+      'A DO block in it uses EXECUTE or is not dollar-quoted PL/pgSQL, so it was not checked.';
+    return [warningChange(id, problem, remedy)];
+  }
+  return [];
 }
 
 function tablesAfter(migrations: readonly DeclaredMigration[]): SqlTables {
@@ -170,9 +174,18 @@ function isWidened(from: string, to: string): boolean {
     /^(text|varchar|character varying)\b/.test(type)
       ? Number(/\d+/.exec(type)?.[0] ?? Infinity)
       : Number.NaN;
-  return (
-    from === to || Number(integerSizes[from]) <= Number(integerSizes[to]) || lengthOf(from) <= lengthOf(to)
-  );
+  const isWiderInteger = Number(integerSizes[from]) <= Number(integerSizes[to]);
+  const isWiderText = lengthOf(from) <= lengthOf(to);
+  return from === to || isWiderInteger || isWiderText || isWiderNumeric(from, to);
+}
+
+const numericType = /^(?:numeric|decimal) \( (\d+)(?: , (\d+))? \)$/;
+
+/** The scale must stay, because it decides how values are rounded and printed. */
+function isWiderNumeric(from: string, to: string): boolean {
+  const [, oldPrecision, oldScale = '0'] = numericType.exec(from) ?? [];
+  const [, newPrecision, newScale = '0'] = numericType.exec(to) ?? [];
+  return oldScale === newScale && Number(oldPrecision) <= Number(newPrecision);
 }
 
 const compact = (words: string): string => words.replaceAll(/(?<=[({]) | (?=[,)}])/g, '');

@@ -319,3 +319,62 @@ describe('migrations', () => {
     ],
   );
 });
+
+describe('a NUMERIC column', () => {
+  const created = 'CREATE TABLE prices (amount NUMERIC(9, 2))';
+  const changed = /^breaking column:shop.prices.amount Its type changes/;
+  compares(
+    (types) => {
+      const changes = types.map((type) => `ALTER TABLE prices ALTER amount SET DATA TYPE ${type}`);
+      return { database: { migrations: [created, ...changes] } };
+    },
+    [
+      ['gains precision', [], ['numeric(12,2)']],
+      ['gains precision as a DECIMAL without a scale', ['NUMERIC(9, 0)'], ['NUMERIC(9, 0)', 'DECIMAL(12)']],
+      ['loses precision', [], ['NUMERIC(8, 2)'], changed],
+      ['changes its scale', [], ['NUMERIC(12, 4)'], changed],
+      ['loses its scale', [], ['NUMERIC'], changed],
+    ],
+  );
+});
+
+describe('a DO block', () => {
+  const created = 'CREATE TABLE notes (id INT, n INT)';
+  const dropped = /^breaking column:shop.notes.n .*dropped/;
+  const unchecked = /^warning migration:shop.2 A DO block .* not checked/;
+  compares(
+    (blocks) => ({ database: { migrations: [created, ...blocks] } }),
+    [
+      [
+        'adds a foreign key as drizzle-kit does',
+        [],
+        [
+          `DO $$ BEGIN
+            ALTER TABLE "notes" ADD CONSTRAINT "fk" FOREIGN KEY ("n") REFERENCES "public"."users"("id");
+          EXCEPTION
+            WHEN duplicate_object THEN null;
+          END $$;`,
+        ],
+        /^warning table:shop.notes The new constraint "foreign key \(n\)/,
+      ],
+      [
+        'drops a column under a condition',
+        [],
+        ['DO $x$ DECLARE a INT; BEGIN IF a > 0 THEN ALTER TABLE notes DROP n; END IF; END $x$'],
+        dropped,
+      ],
+      ['precedes a statement', [], ['DO $$ BEGIN NULL; END $$; ALTER TABLE notes DROP n'], dropped],
+      ['mentions a statement', [], ["DO $$ BEGIN RAISE NOTICE 'then drop table notes'; END $$"]],
+      [
+        'creates a trigger',
+        [],
+        [
+          'DO LANGUAGE plpgsql $$ BEGIN CREATE TRIGGER t AFTER INSERT ON notes EXECUTE FUNCTION f(); END $$',
+        ],
+      ],
+      ['builds a statement', [], ["DO $$ BEGIN EXECUTE 'DROP TABLE ' || 'notes'; END $$"], unchecked],
+      ['is in another language', [], ['DO $$ pass $$ LANGUAGE plpython3u'], unchecked],
+      ['is in single quotes', [], ["DO 'BEGIN DROP TABLE notes; END'"], unchecked],
+    ],
+  );
+});

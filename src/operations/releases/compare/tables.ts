@@ -2,7 +2,7 @@
  * Infers the tables that migrations create by parsing their SQL, which works for both dialects and needs no
  * server. Statements that are not understood are ignored.
  */
-import { tokenizeSql } from '../../../storage/database/engines/index.ts';
+import { readStatements } from './statements.ts';
 
 export interface SqlColumn {
   type: string;
@@ -37,21 +37,7 @@ const statements = {
 };
 
 export function applyDdlStatements(tables: SqlTables, sql: string): void {
-  const words = tokenizeSql(sql)
-    .filter((token) => token !== '`')
-    .map(normalize)
-    .join(' ')
-    // Removes the brackets in which SQLite may quote a name. Those of an array type are empty or hold a
-    // number, and stay.
-    .replaceAll(/\[ ([a-z_]\S*) \]/g, '$1');
-  for (const statement of words.split(' ; ')) apply(tables, statement);
-}
-
-/** Normalises an SQL token so that it contains no space, and hence no keyword or separator. */
-function normalize(token: string): string {
-  const isQuotedName = token.startsWith('"');
-  const text = isQuotedName ? token.slice(1, -1) : token;
-  return text.toLowerCase().replaceAll(/\s/g, '_');
+  for (const statement of readStatements(sql).statements) apply(tables, statement);
 }
 
 function apply(tables: SqlTables, statement: string): void {
