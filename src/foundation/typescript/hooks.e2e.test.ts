@@ -56,6 +56,20 @@ describe('imports', () => {
     expect(run()).toBe("1 [ 'total' ]");
   });
 
+  it('drops ambient declarations that are passed on without `type`', () => {
+    const { run } = createTestProject({
+      'brand.ts': 'export declare const brand: unique symbol;',
+      'ambient.ts': `export declare function gc(): void; export declare abstract class Base {}
+        export declare const enum Tier { Free } export const count = 1;`,
+      'all.ts': "export * from './brand'; export * from './ambient';",
+      'index.ts': `export { brand } from './brand'; export { gc, Base, Tier, count } from './all';
+        import { brand as mark } from './all'; export { mark };`,
+      'main.ts': `import { brand, count } from './index'; type Id = { [brand]: true };
+        console.log(count, Object.keys(await import('./index')));`,
+    });
+    expect(run()).toBe("1 [ 'count' ]");
+  });
+
   it('still runs a module that is imported as Node requires, and no other that gives only types', () => {
     const { run } = createTestProject({
       'kept.ts': "console.log('kept'); export class A {}",

@@ -13,6 +13,13 @@ type Kind = 'value' | 'type' | 'absent';
 
 const followingComma = /(?:\s|\/\*.*?\*\/|\/\/[^\n]*\n)*,/sy;
 
+/** What precedes a name that exists only for the type checker. An ambient declaration counts as a type. */
+const typeDeclarations = [
+  /\b(?:interface|type|namespace)\s+/,
+  /\btype\s*\{[^}]*?(?<![\w$])/,
+  /\bexport\s+declare\s+(?:(?:const|let|var|function|abstract|class|enum)\s+)+/,
+];
+
 /** Returns the code with blanks in place of the imports and exports of types. */
 export function withoutTypeImports(file: string, compiled: CompiledSource): string {
   const { code, shape } = compiled;
@@ -76,14 +83,13 @@ function kindOf(name: string, specifier: string, parent: string, visited: Set<st
   visited.add(`${name} ${file}`);
 
   const source = readFileSync(file, 'utf8');
-  const declaration = String.raw`\b(?:interface|type|namespace)\s+|\btype\s*\{[^}]*?(?<![\w$])`;
-  const declaresType = new RegExp(`(?:${declaration})${name.replaceAll(/\W/g, '\\$&')}(?![\\w$])`).test(
-    source,
-  );
+  const declaresType = hasTypeDeclaration(source, name);
   if (file.endsWith('.d.ts')) return 'type';
 
-  const { shape } = compileSource(file, source);
-  if (!shape.hasModuleSyntax && !declaresType) return 'value';
+  // A file of types alone has no module syntax either, once they are removed.
+  const { code, shape } = compileSource(file, source);
+  const isCommonJs = !shape.hasModuleSyntax && /\b(module|exports)\b/.test(code);
+  if (isCommonJs && !declaresType) return 'value';
   if (shape.exports.includes(name)) return 'value';
 
   for (const request of shape.requests) {
@@ -98,6 +104,11 @@ function kindOf(name: string, specifier: string, parent: string, visited: Set<st
   if (kinds.includes('value')) return 'value';
   const hasType = declaresType || kinds.includes('type') || /\bexport\s+type\s*\*/.test(source);
   return hasType ? 'type' : 'absent';
+}
+
+function hasTypeDeclaration(source: string, name: string): boolean {
+  const escaped = name.replaceAll(/\W/g, '\\$&');
+  return typeDeclarations.some((start) => new RegExp(`${start.source}${escaped}(?![\\w$])`).test(source));
 }
 
 function targetOf(specifier: string, parent: string): string | undefined {
