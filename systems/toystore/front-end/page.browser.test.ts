@@ -16,6 +16,7 @@ let complaints: string[];
 
 beforeAll(async () => {
   store = await FrontEndFixture.start();
+  store.catalog.products.set('Elephant', { price: 29.9, quantity: 100 });
   store.catalog.products.set('<img src=x onerror="alert(1)">', { price: 1, quantity: 0 });
   browser = await openBrowser();
 }, limits.testMs);
@@ -153,5 +154,15 @@ it('has no horizontal overflow or small touch targets from 320 to 1280 px', asyn
     await page.setViewportSize({ width, height: 700 });
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
     expect(Math.min(...((await page.evaluate(heights)) as number[]))).toBeGreaterThanOrEqual(44);
+  }
+});
+
+it('keeps a one-word name on one line from 320 to 1280 px', async () => {
+  const heightOf = async (name: string) =>
+    (await page.getByRole('heading', { name }).boundingBox())?.height;
+
+  for (let width = 320; width <= 1280; width += 20) {
+    await page.setViewportSize({ width, height: 700 });
+    expect(await heightOf('Elephant'), `at ${width} px`).toBe(await heightOf('Tux'));
   }
 });
