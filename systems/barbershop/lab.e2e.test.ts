@@ -18,7 +18,7 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
       expect(stage().shop.log).toMatch(new RegExp(`WARN service=${service} .*AUTH=lab: ANY CLIENT `));
   });
 
-  it('books for the user in X-User, and lets anybody delete an account', async () => {
+  it('books for the user in X-User, and lets any caller delete an account', async () => {
     const { newUser, newBarber, book, act, ask, reaches } = bookingShortcuts(stage);
     const [anna, ben] = [await newUser(), await newBarber()];
     expect((await ask(undefined, 'GET', '/booking/appointments')).status).toBe(403);

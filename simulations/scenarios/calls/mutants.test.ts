@@ -19,7 +19,7 @@ describe('mutants', () => {
   });
 
   it('mutants load from a modified copy that is then deleted', () => {
-    const mutant = { ...some, name: 'test-loads', from: 'Finagle', to: 'somebody' };
+    const mutant = { ...some, name: 'test-loads', from: 'Finagle', to: 'another library' };
     expect(loadUpstreamDriver(mutant).name).toBe('UpstreamDriver');
     expect(loadUpstreamDriver(mutant)).not.toBe(loadUpstreamDriver(mutant));
     expect(leftOver('test-loads')).toEqual([]);

@@ -11,7 +11,7 @@ export const rules = {
   poison: 'requests that fail everywhere eject no instance, except by chance',
   attraction: 'an instance that fails fast attracts little once that is known',
   queue: 'those who wait leave in order and in time, and are no more than the bound',
-  recovery: 'when faults end calls succeed, and everybody is back',
+  recovery: 'when faults end calls succeed, and every instance is back',
 } as const;
 
 export type Rule = keyof typeof rules;

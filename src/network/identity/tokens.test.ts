@@ -80,7 +80,7 @@ describe('a token', () => {
     const bad = {
       'of another key': await stranger.issue(content),
       'of another issuer': await new TokenIssuer('mallory', keys, clock).issue(content),
-      'for somebody else': await issue({ audience: 'bank' }),
+      'for another audience': await issue({ audience: 'bank' }),
       'with a swapped user': `${head}.${otherUser}.${signature}`,
       'without a signature': `${head}.${body}.`,
       'with alg none': new UnsecuredJWT({ sub: '7', aud: 'shop', iss: 'authen' })

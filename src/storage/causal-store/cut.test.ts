@@ -104,14 +104,14 @@ describe('the view', () => {
   it('the view includes a new or restarted replica within 3 s', () => {
     const cluster = CausalStoreTestCluster.ready(3);
     cluster.boot('r4', [...cluster.names, 'r4']);
-    const everybody = [...cluster.names, 'r4'].map(addressOf);
+    const allReplicas = [...cluster.names, 'r4'].map(addressOf);
     cluster.until(() => cluster.store('r1').view().includes(addressOf('r4')), 'r4 is in the view', 3_000);
     cluster.until(
       () => cluster.isUp('r4') && cluster.store('r4').view().length === 4,
       'r4 sees all',
       3_000,
     );
-    expect(cluster.store('r4').view()).toEqual(everybody);
+    expect(cluster.store('r4').view()).toEqual(allReplicas);
     cluster.host('r2').crash('process');
     cluster.until(() => !cluster.store('r1').view().includes(addressOf('r2')), 'r2 is out', 6_000);
     cluster.restart('r2');

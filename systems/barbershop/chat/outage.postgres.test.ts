@@ -31,6 +31,6 @@ const stopServer: Outage = async ({ env }) => {
   };
 };
 
-outageAcceptance('a PostgreSQL table that somebody has locked', newPostgres, lockMessages);
+outageAcceptance('a PostgreSQL table that another session has locked', newPostgres, lockMessages);
 outageAcceptance('a PostgreSQL server that has stopped', newPostgres, stopServer);
 fullDiskAcceptance('PostgreSQL', (tablesFolder) => PostgresCluster.start({ replicas: 0, tablesFolder }));

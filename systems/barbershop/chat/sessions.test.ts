@@ -6,7 +6,7 @@ it('connections end with the session they were opened in', () => {
   const sessions = new SessionChecker({ isCurrent: async () => true });
   const add = (id: number, session: number, name: string) =>
     sessions.add({ id, session }, () => ended.push(name));
-  add(1, 0, 'somebody else');
+  add(1, 0, 'another user');
   add(2, 0, 'old');
   add(2, 1, 'new');
   add(2, 0, 'gone by itself')();

@@ -13,7 +13,7 @@ it('no acknowledged write is lost when all replicas are killed with -9 three tim
     await load.more(150);
     await Promise.all(cluster.replicas.map((replica) => replica.kill()));
     await Promise.all(cluster.replicas.map((replica) => replica.start()));
-    await load.everybody();
+    await load.everySessionAnswered();
   }
   await load.stop();
   await load.verify();

@@ -19,7 +19,7 @@ it(`no acknowledged write is lost when all replicas are killed ${kills} times un
     rates.push(await writers.more(2_000 + 97 * round));
     await Promise.all(cluster.replicas.map((replica) => replica.kill()));
     await Promise.all(cluster.replicas.map((replica) => replica.start()));
-    await load.everybody();
+    await load.everySessionAnswered();
   }
   await writers.stop();
   await load.stop();
@@ -43,7 +43,7 @@ it('no acknowledged write is lost when one replica is killed every second under 
     // Do not wait for every session: one that saw a write only this replica had must wait for it.
     await load.more(20);
     await replica.start();
-    await load.everybody();
+    await load.everySessionAnswered();
   }
   await load.stop();
   await load.verify();

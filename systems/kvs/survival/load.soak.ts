@@ -31,7 +31,7 @@ it('2,000 busy connections all get responses, with bounded memory and no lost wr
     [...statuses.keys()].filter((status) => ![200, 201, 503].includes(status as number)),
     summary,
   ).toEqual([]);
-  await steady.everybody();
+  await steady.everySessionAnswered();
   await steady.stop();
   await steady.verify();
   for (const [index, replica] of cluster.replicas.entries()) {
@@ -69,7 +69,7 @@ it.each([1_000, 3_000, 10_000])('no write is lost when a replica pauses for %i m
     replica.pause();
     await pass(ms);
     replica.resume();
-    await load.everybody();
+    await load.everySessionAnswered();
   }
   await load.stop();
   await load.verify();
@@ -82,7 +82,7 @@ it('replication resumes without loss after all replicas are paused for 5 s', asy
   for (const replica of cluster.replicas) replica.pause();
   await pass(5_000);
   for (const replica of cluster.replicas) replica.resume();
-  await load.everybody();
+  await load.everySessionAnswered();
   await load.more(100);
   await load.stop();
   await load.verify();

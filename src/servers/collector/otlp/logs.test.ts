@@ -89,7 +89,9 @@ it('reads a resource that follows its records, and replaces invalid UTF-8', () =
 
 it('rejects a field whose length extends beyond its enclosing message', () => {
   const lines = [{ timeMs: nowMs, body: 'mine', fields: { a: 'b' } }];
-  const body = Buffer.from(logsRequest([...lines, { timeMs: nowMs, body: 'the secret of somebody else' }]));
+  const body = Buffer.from(
+    logsRequest([...lines, { timeMs: nowMs, body: 'the secret of another record' }]),
+  );
   const name = body.indexOf(Buffer.from([10, 1, 97]));
   body[name + 1] = 30;
   expect(() => readOtlpLogs(body, new RejectionCounts(), nowMs)).toThrow('a part is longer than its whole');

@@ -123,7 +123,7 @@ function bothSides(): string {
 }
 
 function deleteForgotten(): string {
-  const story = new AnnotatedRun('A delete leaves a tombstone until everybody has it', 3);
+  const story = new AnnotatedRun('A delete leaves a tombstone until every replica has it', 3);
   const { cluster } = story;
   const ann = story.client('Ann');
   ann.put('r1', 'fruit', 'apple');

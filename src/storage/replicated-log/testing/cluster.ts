@@ -96,7 +96,7 @@ export class RaftTestCluster {
   }
 
   leader(): string {
-    this.until(() => this.names.some((name) => this.isLeading(name)), 'somebody leads');
+    this.until(() => this.names.some((name) => this.isLeading(name)), 'a replica leads');
     return must(
       this.names.find((name) => this.isLeading(name)),
       'the leader',

@@ -247,7 +247,7 @@ export class ManualRaftNetwork {
         if (replica.wakeAtMs <= this.nowMs) this.do(address, { type: 'wake' });
       }
     }
-    throw new Error(`Time stands still at ${this.nowMs} ms: somebody wants to be woken again and again.`);
+    throw new Error(`Time stands still at ${this.nowMs} ms: a replica keeps asking to be woken.`);
   }
 
   /**

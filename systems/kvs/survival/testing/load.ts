@@ -22,7 +22,7 @@ export class ContinuousLoad extends StoreClients {
   }
 
   /** Resolves when every session has had another response. */
-  async everybody(): Promise<void> {
+  async everySessionAnswered(): Promise<void> {
     const before = this.sessions.map(({ answered }) => answered);
     const isThere = async (): Promise<boolean> =>
       this.sessions.every(({ answered }, index) => answered > (before[index] as number));

@@ -34,7 +34,7 @@ export const knownDeviations: Readonly<Record<ServerUnderTestKind, ReadonlyMap<s
   ]),
   service: differences(
     [
-      'The parser of node:http passes over it, and takes the same end of the request as everybody.',
+      'The parser of node:http ignores it, and ends the request where every other parser does.',
       isForwarded,
       [
         ...['two spaces behind the method', 'two spaces behind the target', 'behind an empty line of LF'],

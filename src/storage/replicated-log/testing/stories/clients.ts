@@ -40,7 +40,7 @@ export function clientRetryExample(): string {
   network.settle();
   story.say(
     'A client proposes x under a request of its own, q1. It has reached r2 when the leader dies, before',
-    'anybody was told.',
+    'the client got a response.',
   );
   network.propose('r3', 'x', 'q1');
   story.talk('r3', 'r2', () => network.replica('r2').state.log.lastIndex === 2);

@@ -52,7 +52,7 @@ export function raftFigure7Example(): string {
   }
   story.say(
     'The entry of its own term was committed as soon as four had it, and all before it with it. The next',
-    'heartbeat says so to everybody.',
+    'heartbeat says so to every follower.',
   );
   story.pass(200);
   story.logs();
