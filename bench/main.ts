@@ -8,7 +8,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   gateway: async () => (await import('./gateway/bench.ts')).benchGateway(),
   'gateway-tls': async () => (await import('./gateway/tls.ts')).benchGatewayTls(),
   calls: async () => (await import('./calls/bench.ts')).benchCalls(),
-  compare: async () => (await import('./compare/bench.ts')).benchCompare(),
+  compare: async () => (await import('./compare/bench.ts')).benchFrameworkComparison(),
   balance: async () => (await import('./balance/bench.ts')).benchBalance(),
   startup: async () => (await import('./startup/bench.ts')).benchStartup(),
   registry: async () => (await import('./registry/bench.ts')).benchRegistry(),
@@ -33,9 +33,9 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
   'fan-out': async () => (await import('./transactions/fan-out.ts')).benchFanOut(),
   analytics: async () => (await import('./analytics/bench.ts')).benchAnalytics(),
-  programs: async () => (await import('./programs/bench.ts')).benchPrograms(),
+  programs: async () => (await import('./programs/bench.ts')).benchProgramSimulation(),
   simulate: async () => (await import('./simulate/bench.ts')).benchSimulate(),
-  growth: async () => (await import('./growth/bench.ts')).benchGrowth(),
+  growth: async () => (await import('./growth/bench.ts')).benchCausalStoreScaling(),
 };
 
 const chosen = process.argv.slice(2);

@@ -1,17 +1,26 @@
 import type { Scenario } from 'holdfast/simulator';
-import { mutants as callsMutants } from './scenarios/calls/mutants.ts';
+import { upstreamCallMutants as callsMutants } from './scenarios/calls/mutants.ts';
 import { callsScenario } from './scenarios/calls/scenario.ts';
-import { mutants as causalMutants, findings } from './scenarios/causal/mutants.ts';
+import {
+  causalCheckFailureTexts,
+  causalStoreMutants as causalMutants,
+} from './scenarios/causal/mutants.ts';
 import { causalScenario } from './scenarios/causal/scenario.ts';
-import { findings as logFindings, mutants as logMutants } from './scenarios/log/mutants.ts';
-import { logScenario } from './scenarios/log/scenario.ts';
+import {
+  raftCheckFailureTexts as logFindings,
+  replicatedLogMutants as logMutants,
+} from './scenarios/log/mutants.ts';
+import { replicatedLogScenario } from './scenarios/log/scenario.ts';
 import { type RegistryBug, registryBugs } from './scenarios/registry/bugs.ts';
 import { registryScenario } from './scenarios/registry/scenario.ts';
-import { findings as toystoreFindings, mutants as toystoreMutants } from './scenarios/toystore/mutants.ts';
+import {
+  toystoreCheckFailureTexts as toystoreFindings,
+  mutants as toystoreMutants,
+} from './scenarios/toystore/mutants.ts';
 import { toystoreScenario } from './scenarios/toystore/scenario.ts';
 
 /** A scenario with a mistake planted in it: some seed must make it fail, or the scenario proves nothing. */
-export interface Canary {
+export interface PlantedBugScenario {
   readonly scenario: Scenario;
   /** Describes the deliberate bug. */
   readonly bug: string;
@@ -19,15 +28,15 @@ export interface Canary {
   readonly foundBy?: string | undefined;
 }
 
-export const scenarios: readonly Scenario[] = [
+export const simulationScenarios: readonly Scenario[] = [
   registryScenario(),
   callsScenario(),
   causalScenario(),
-  logScenario(),
+  replicatedLogScenario(),
   toystoreScenario(),
 ];
 
-export const canaries: readonly Canary[] = [
+export const plantedBugScenarios: readonly PlantedBugScenario[] = [
   ...Object.entries(registryBugs).map(([name, bug]) => ({
     scenario: registryScenario(name as RegistryBug),
     bug,
@@ -40,10 +49,10 @@ export const canaries: readonly Canary[] = [
   ...causalMutants.map((mutant) => ({
     scenario: causalScenario(mutant),
     bug: mutant.bug,
-    foundBy: findings[mutant.foundBy],
+    foundBy: causalCheckFailureTexts[mutant.foundBy],
   })),
   ...logMutants.map((mutant) => ({
-    scenario: logScenario(mutant),
+    scenario: replicatedLogScenario(mutant),
     bug: mutant.bug,
     foundBy: logFindings[mutant.foundBy],
   })),
@@ -55,12 +64,12 @@ export const canaries: readonly Canary[] = [
 ];
 
 /** The default number of seeds. Short scenarios get more. */
-export function seedsByDefault({ name }: Scenario): number {
+export function defaultSeedCount({ name }: Scenario): number {
   return { calls: 10_000, causal: 2_000, log: 2_000, toystore: 2_000 }[name] ?? 100;
 }
 
 /** The name under which all canaries run together. */
-export const allCanaries = 'canaries';
+export const allPlantedBugsName = 'canaries';
 
 /** A canary must be found within this many seeds. The rarest fails one seed in some hundreds. */
-export const canarySeedsMax = 1_000;
+export const plantedBugSeedsMax = 1_000;

@@ -3,12 +3,16 @@
 
 import { parseOptions } from './options.ts';
 import { readRegressions } from './regressions.ts';
-import { runSession } from './session.ts';
+import { runSimulationSession } from './session.ts';
 
 const parsed = parseOptions(process.argv.slice(2));
 if (parsed.ok) {
   const print = (line: string): void => console.log(line);
-  const { passed, failed } = runSession({ options: parsed.options, regressions: readRegressions(), print });
+  const { passed, failed } = runSimulationSession({
+    options: parsed.options,
+    regressions: readRegressions(),
+    print,
+  });
   console.log(`${passed} passed, ${failed} failed`);
   process.exitCode = failed === 0 ? 0 : 1;
 } else {

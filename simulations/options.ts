@@ -1,5 +1,10 @@
 import { parseArgs } from 'node:util';
-import { allCanaries, canaries, scenarios, seedsByDefault } from './catalog.ts';
+import {
+  allPlantedBugsName,
+  defaultSeedCount,
+  plantedBugScenarios,
+  simulationScenarios,
+} from './catalog.ts';
 
 export interface SimulationOptions {
   /** Names of what to run: scenarios, one canary, or all of them. */
@@ -32,7 +37,7 @@ export function parseOptions(
         help: { type: 'boolean', short: 'h', default: false },
       },
     });
-    if (values.help) return { ok: false, text: help() };
+    if (values.help) return { ok: false, text: simulationHelpText() };
     const options = {
       scenario: readScenario(values.scenario),
       seed: values.seed === undefined ? undefined : readNumber('--seed', values.seed, 0),
@@ -42,15 +47,15 @@ export function parseOptions(
     };
     return { ok: true, options };
   } catch (error) {
-    return { ok: false, text: `${(error as Error).message}\n\n${help()}` };
+    return { ok: false, text: `${(error as Error).message}\n\n${simulationHelpText()}` };
   }
 }
 
 function readScenario(name: string | undefined): string | undefined {
-  const names = [...scenarios, ...canaries.map(({ scenario }) => scenario)].map(
+  const names = [...simulationScenarios, ...plantedBugScenarios.map(({ scenario }) => scenario)].map(
     (scenario) => scenario.name,
   );
-  if (name === undefined || name === allCanaries || names.includes(name)) return name;
+  if (name === undefined || name === allPlantedBugsName || names.includes(name)) return name;
   throw new Error(`There is no scenario "${name}".`);
 }
 
@@ -60,9 +65,11 @@ function readNumber(option: string, text: string, least: number): number {
   throw new Error(`${option} takes a whole number from ${least} to ${2 ** 32 - 1}, not "${text}".`);
 }
 
-export function help(): string {
-  const seedsOfEach = scenarios.map((each) => `${each.name} ${seedsByDefault(each)}`).join(', ');
-  const nameWidth = Math.max(...canaries.map(({ scenario }) => scenario.name.length));
+export function simulationHelpText(): string {
+  const seedsOfEach = simulationScenarios
+    .map((each) => `${each.name} ${defaultSeedCount(each)}`)
+    .join(', ');
+  const nameWidth = Math.max(...plantedBugScenarios.map(({ scenario }) => scenario.name.length));
   const line = (name: string, text: string): string => `  ${name.padEnd(nameWidth)} ${text}`;
   return [
     'npm run sim -- [--scenario=NAME] [--seeds=N] [--seed=N] [--trace] [--quick]',
@@ -74,10 +81,10 @@ export function help(): string {
     line('--quick', 'without the search for the planted bugs'),
     '',
     'Scenarios:',
-    ...scenarios.map(({ name, summary }) => line(name, summary)),
-    line(allCanaries, 'every planted bug below must be found'),
+    ...simulationScenarios.map(({ name, summary }) => line(name, summary)),
+    line(allPlantedBugsName, 'every planted bug below must be found'),
     '',
     'Planted bugs, each a scenario that must fail:',
-    ...canaries.map(({ scenario, bug }) => line(scenario.name, bug)),
+    ...plantedBugScenarios.map(({ scenario, bug }) => line(scenario.name, bug)),
   ].join('\n');
 }

@@ -1,14 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { allCanaries, canaries } from './catalog.ts';
+import { allPlantedBugsName, plantedBugScenarios } from './catalog.ts';
 import { parseOptions, type SimulationOptions } from './options.ts';
-import { runSession } from './session.ts';
+import { runSimulationSession } from './session.ts';
 
 function run(options: Partial<SimulationOptions>, regressions = new Map<string, readonly number[]>()) {
   const lines: string[] = [];
   const all = { scenario: undefined, seed: undefined, seeds: 3, trace: false, ...options };
   // `npm test` checks all canaries after the tests have passed.
-  const planted = canaries.slice(0, 2);
-  const sum = runSession({ options: all, regressions, planted, print: (line) => lines.push(line) });
+  const planted = plantedBugScenarios.slice(0, 2);
+  const sum = runSimulationSession({
+    options: all,
+    regressions,
+    planted,
+    print: (line) => lines.push(line),
+  });
   return { ...sum, lines };
 }
 
@@ -57,8 +62,8 @@ describe('the options of npm run sim', () => {
     ],
     [['--seeds', '50'], { scenario: undefined, seed: undefined, seeds: 50, trace: false }],
     [
-      ['--scenario', allCanaries, '--trace'],
-      { scenario: allCanaries, seed: undefined, seeds: undefined, trace: true },
+      ['--scenario', allPlantedBugsName, '--trace'],
+      { scenario: allPlantedBugsName, seed: undefined, seeds: undefined, trace: true },
     ],
   ])('parses %j', (args, options) => {
     expect(parseOptions(args)).toEqual({ ok: true, options });

@@ -7,12 +7,12 @@ import {
   simulatorLimits,
 } from 'holdfast/simulator';
 import {
-  allCanaries,
-  type Canary,
-  canaries,
-  canarySeedsMax,
-  scenarios,
-  seedsByDefault,
+  allPlantedBugsName,
+  defaultSeedCount,
+  type PlantedBugScenario,
+  plantedBugScenarios,
+  plantedBugSeedsMax,
+  simulationScenarios,
 } from './catalog.ts';
 import type { SimulationOptions } from './options.ts';
 import { TracePrinter } from './trace-printer.ts';
@@ -27,23 +27,24 @@ export interface SimulationSession {
   readonly options: SimulationOptions;
   readonly regressions: ReadonlyMap<string, readonly number[]>;
   /** The planted bugs that are to be found; all by default. */
-  readonly planted?: readonly Canary[] | undefined;
+  readonly planted?: readonly PlantedBugScenario[] | undefined;
   readonly print: (line: string) => void;
 }
 
 /** Runs the selected scenarios, and prints a line for each. */
-export function runSession(session: SimulationSession): {
+export function runSimulationSession(session: SimulationSession): {
   readonly passed: number;
   readonly failed: number;
 } {
   const { scenario: name } = session.options;
-  const chosen = scenarios.filter((scenario) => name === undefined || scenario.name === name);
-  const planted = canaries.filter(({ scenario }) => scenario.name === name);
+  const chosen = simulationScenarios.filter((scenario) => name === undefined || scenario.name === name);
+  const planted = plantedBugScenarios.filter(({ scenario }) => scenario.name === name);
   const results = [...chosen, ...planted.map(({ scenario }) => scenario)].map((scenario) =>
     runOne(session, scenario),
   );
   const { seed: oneSeed, quick } = session.options;
-  const wantsCanaries = name === allCanaries || (name === undefined && oneSeed === undefined && !quick);
+  const wantsCanaries =
+    name === allPlantedBugsName || (name === undefined && oneSeed === undefined && !quick);
   if (wantsCanaries) results.push(runCanaries(session));
   const passed = results.filter((ok) => ok).length;
   return { passed, failed: results.length - passed };
@@ -89,7 +90,7 @@ function runMany({ options, regressions, print }: SimulationSession, scenario: S
     runSeeds(printer?.scenario ?? scenario, { firstSeed, seeds, twice, transcriptLines: kept, onRun });
   };
   for (const seed of known) run(seed, 1, true);
-  const seeds = options.seeds ?? seedsByDefault(scenario);
+  const seeds = options.seeds ?? defaultSeedCount(scenario);
   run(1, Math.min(seedsTwice, seeds), true);
   if (failed.length === 0) run(seedsTwice + 1, seeds - seedsTwice, false);
   const ok = failed.length === 0;
@@ -100,25 +101,27 @@ function runMany({ options, regressions, print }: SimulationSession, scenario: S
 }
 
 function runCanaries(session: SimulationSession): boolean {
-  const { planted = canaries, print } = session;
+  const { planted = plantedBugScenarios, print } = session;
   const lost = planted.filter((canary) => !findCanary(canary, seedsFor(canary, session), print));
   const found = planted.length - lost.length;
-  print(`${allCanaries}: ${found} of ${planted.length} planted bugs found: ${verdict(lost.length === 0)}`);
+  print(
+    `${allPlantedBugsName}: ${found} of ${planted.length} planted bugs found: ${verdict(lost.length === 0)}`,
+  );
   return lost.length === 0;
 }
 
 /** The seed that found the bug before comes first, unless the canaries are selected by name. */
 function* seedsFor(
-  { scenario: { name } }: Canary,
+  { scenario: { name } }: PlantedBugScenario,
   { options, regressions }: SimulationSession,
 ): Generator<number> {
-  if (options.scenario !== allCanaries) yield* regressions.get(name) ?? [];
-  for (let seed = 1; seed <= canarySeedsMax; seed++) yield seed;
+  if (options.scenario !== allPlantedBugsName) yield* regressions.get(name) ?? [];
+  for (let seed = 1; seed <= plantedBugSeedsMax; seed++) yield seed;
 }
 
 /** Returns the seed that finds a planted bug, and its failure. Failures with other messages do not count. */
 function findCanary(
-  { scenario, bug, foundBy = '' }: Canary,
+  { scenario, bug, foundBy = '' }: PlantedBugScenario,
   seeds: Iterable<number>,
   print: (line: string) => void,
 ): boolean {
@@ -132,7 +135,7 @@ function findCanary(
     }
     others.push(`${seed}: ${result.message}`);
   }
-  print(`  ${scenario.name}: NOT FOUND in ${canarySeedsMax} seeds: ${bug}`);
+  print(`  ${scenario.name}: NOT FOUND in ${plantedBugSeedsMax} seeds: ${bug}`);
   const [other] = others;
   if (other !== undefined)
     print(`  ${scenario.name}: ${others.length} seeds fail, none with "${foundBy}", as with seed ${other}`);

@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createSmallProject, type SmallProject } from './setup/small-project.ts';
+import { createSetupTestProject, type SetupTestProject } from './setup/small-project.ts';
 
 const stamp = 'node_modules/.holdfast-setup';
-let project: SmallProject;
+let project: SetupTestProject;
 
 beforeEach(async () => {
-  project = await createSmallProject();
+  project = await createSetupTestProject();
 });
 
 afterEach(async () => {
@@ -53,12 +53,13 @@ describe('a fresh clone', () => {
 });
 
 describe('a machine with a Node as new as the pinned one', () => {
-  const commandOf = (each: SmallProject) => fs.realpathSync(path.join(each.root, 'node_modules/.bin/node'));
+  const commandOf = (each: SetupTestProject) =>
+    fs.realpathSync(path.join(each.root, 'node_modules/.bin/node'));
 
   it('uses its own Node instead of the pinned one', async () => {
     const [major, minor] = process.versions.node.split('.');
-    const newer = await createSmallProject(`${major}.${Number(minor) + 1}.0`);
-    const same = await createSmallProject(process.versions.node);
+    const newer = await createSetupTestProject(`${major}.${Number(minor) + 1}.0`);
+    const same = await createSetupTestProject(process.versions.node);
     try {
       expect((await newer.run().ended).status).toBe(0);
       expect((await same.run().ended).status).toBe(0);

@@ -3,8 +3,8 @@
 // line is `N passed, N failed`, the sum of tests and scenarios.
 
 import path from 'node:path';
-import { lastLine, type Outcome, total } from './test/outcome.ts';
-import { excludeTestsWithoutServer, neededServers } from './test/servers.ts';
+import { formatTestSummaryLine, sumTestRunOutcomes, type TestRunOutcome } from './test/outcome.ts';
+import { excludeTestsWithoutServer, testServerDependencies } from './test/servers.ts';
 import { runSimulation } from './test/simulation.ts';
 import { runVitest } from './test/vitest.ts';
 
@@ -22,7 +22,7 @@ process.on('SIGINT', () => {
   interrupted = true;
 });
 
-const e2eEndings = ['e2e', 'solo', ...neededServers.map(({ name }) => name)].map(
+const e2eEndings = ['e2e', 'solo', ...testServerDependencies.map(({ name }) => name)].map(
   (name) => `.${name}.test.ts`,
 );
 const tier = isE2e
@@ -33,7 +33,7 @@ const leftOut =
   everything && isE2e ? await excludeTestsWithoutServer(root, isCi) : { args: [], remarks: [] };
 const tests = runVitest(root, everything ? [...tier, ...leftOut.args] : args, { strict });
 const simulation = everything ? runSimulation(root, simulationOptions, tests) : undefined;
-const outcomes: Outcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
+const outcomes: TestRunOutcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
 const simulated = await simulation;
 if (simulated !== undefined && !interrupted) outcomes.push(simulated);
 if (everything && isE2e && !interrupted) {
@@ -42,8 +42,8 @@ if (everything && isE2e && !interrupted) {
   outcomes.push(await runVitest(root, solo, { strict }));
 }
 if (interrupted) outcomes.push({ passed: 0, failed: 1, remarks: ['Interrupted: not everything ran.'] });
-const outcome = total(outcomes);
+const outcome = sumTestRunOutcomes(outcomes);
 console.log('');
 for (const remark of outcome.remarks) console.log(remark);
-console.log(lastLine(outcome));
+console.log(formatTestSummaryLine(outcome));
 process.exitCode = outcome.failed === 0 ? 0 : 1;

@@ -4,20 +4,20 @@ import { setTimeout } from 'node:timers/promises';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import {
-  inventChats,
+  generateSampleChats,
   messagesPerChat,
   seedChats,
 } from '../../systems/barbershop/analytics/testing/seed.ts';
 import { DemoClient } from '../../systems/barbershop/demo/guest.ts';
-import { Barbershop } from '../../systems/barbershop/testing/barbershop.ts';
-import { report, target } from '../measure/report.ts';
+import { BarbershopUnderTest } from '../../systems/barbershop/testing/barbershop.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 
 /** `ANALYTICS_MESSAGES=100000,200000` chooses other sizes, in rising order. */
 const sizes = (process.env.ANALYTICS_MESSAGES ?? '1000000,10000000').split(',').map(Number);
 const [barberCount, rounds, newMessages] = [20, 5, 100];
 
 export async function benchAnalytics(): Promise<void> {
-  const shop = await Barbershop.start({ AUTH: 'lab' });
+  const shop = await BarbershopUnderTest.start({ AUTH: 'lab' });
   const results: Awaited<ReturnType<typeof measure>>[] = [];
   try {
     await shop.halt('analytics');
@@ -36,7 +36,7 @@ export async function benchAnalytics(): Promise<void> {
       const chats = Math.ceil((size - (sizes[index - 1] ?? 0)) / messagesPerChat);
       seedChats(
         file,
-        inventChats(
+        generateSampleChats(
           1 + index * 10_000_000,
           chats,
           barbers.map(({ id }) => id),
@@ -75,32 +75,32 @@ function summarize(results: readonly Awaited<ReturnType<typeof measure>>[]): voi
     ),
   ];
   const targets = [
-    target('50,000 rows/s loaded', slowest >= 50_000, `${Math.round(slowest)}`),
-    target(
+    formatBenchmarkTarget('50,000 rows/s loaded', slowest >= 50_000, `${Math.round(slowest)}`),
+    formatBenchmarkTarget(
       'the report under 200 ms at the largest size',
       last.reportMs < 200,
       `${Math.round(last.reportMs)} ms`,
     ),
-    target(
+    formatBenchmarkTarget(
       'an incremental run at most 1.5 times as long as at the smallest',
       growth <= 1.5,
       growth.toFixed(2),
     ),
-    target('memory under 500 MB', peakMb < 500, `${Math.round(peakMb)} MB`),
+    formatBenchmarkTarget('memory under 500 MB', peakMb < 500, `${Math.round(peakMb)} MB`),
   ];
   const method = [
     `A new warehouse backfills from chat on SQLite: ${barberCount} barbers, one year, no appointments.`,
     `The report is of all barbers and dates. An incremental run loads ${newMessages} new messages.`,
     `Both are medians of ${rounds}. Memory is the peak resident size of analytics, rebuild included.`,
   ];
-  report('analytics', [
+  writeBenchmarkReport('analytics', [
     { title: 'Results', lines: table },
     { title: 'Targets', lines: targets },
     { title: 'Method', lines: method },
   ]);
 }
 
-async function measure(shop: Barbershop, size: number, write: (round: number) => Promise<void>) {
+async function measure(shop: BarbershopUnderTest, size: number, write: (round: number) => Promise<void>) {
   const [folder, key] = [join(shop.dataFolder, 'measured'), await shop.clusterKey()];
   rmSync(folder, { recursive: true, force: true });
   const env = {

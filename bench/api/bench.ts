@@ -3,8 +3,8 @@ import { startServices } from 'holdfast/api/testing';
 import { createCalls, fixedDiscovery, instanceAt } from 'holdfast/calls';
 import { nodeHost } from 'holdfast/host/node';
 import { z } from 'zod';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Sample, summaryRows } from '../measure/rounds.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 9);
 const roundMs = 1_500;
@@ -34,17 +34,21 @@ export async function benchApi(): Promise<void> {
     'calls.request to the typed service': request('/typed'),
     'typed call': () => client.place(order, { timeoutMs }),
   };
-  const run = (name: string): Promise<Sample> => measure(candidates[name] as () => Promise<unknown>);
+  const run = (name: string): Promise<ThroughputSample> =>
+    measure(candidates[name] as () => Promise<unknown>);
   for (const name of Object.keys(candidates)) await run(name);
-  const measured = summaryRows(await inRounds(Object.keys(candidates), rounds, run), 'calls.request');
+  const measured = summaryRows(
+    await runBenchmarkRounds(Object.keys(candidates), rounds, run),
+    'calls.request',
+  );
   await calls.close();
   const cost = measured.at(-1)?.cpuRatio ?? Number.NaN;
-  report('api', [
-    { title: 'A small POST', lines: table(measured, 'calls.request') },
+  writeBenchmarkReport('api', [
+    { title: 'A small POST', lines: formatThroughputTable(measured, 'calls.request') },
     {
       title: 'Targets',
       lines: [
-        target(
+        formatBenchmarkTarget(
           `a typed call costs at most ${costMax} times calls.request`,
           cost <= costMax,
           cost.toFixed(2),
@@ -63,7 +67,7 @@ export async function benchApi(): Promise<void> {
   ]);
 }
 
-async function measure(call: () => Promise<unknown>): Promise<Sample> {
+async function measure(call: () => Promise<unknown>): Promise<ThroughputSample> {
   const [startMs, cpuBefore] = [performance.now(), process.cpuUsage()];
   let done = 0;
   const client = async (): Promise<void> => {

@@ -1,5 +1,5 @@
-import { report, target } from '../measure/report.ts';
-import { type BalanceResult, runExperiment, type Variant, variants } from './experiment.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { type BalanceResult, type BalancerVariant, balancerVariants, runExperiment } from './experiment.ts';
 
 const seeds = [1, 2, 3, 4, 5];
 /** The success rates that Linkerd published for round robin, least loaded and peak EWMA. */
@@ -12,7 +12,7 @@ const best = 0.999;
 
 /** Simulates one slow instance out of ten, and reports each balancer's success rate. */
 export async function benchBalance(): Promise<void> {
-  const measured = variants.map((variant) => ({ variant, result: total(variant) }));
+  const measured = balancerVariants.map((variant) => ({ variant, result: total(variant) }));
   const lines = [
     '| policy | published | success | calls into the slow one | p50 ms | p99 ms | p99.9 ms |',
     '|---|---:|---:|---:|---:|---:|---:|',
@@ -21,13 +21,17 @@ export async function benchBalance(): Promise<void> {
   const shares = new Map(measured.map(({ variant, result }) => [variant.name, share(result)]));
   const alone = shares.get('p2c alone') as number;
   const whole = shares.get('all defaults') as number;
-  report('balance', [
+  writeBenchmarkReport('balance', [
     { title: 'One slow instance of ten, callers that wait 1 s', lines },
     {
       title: 'Targets',
       lines: [
-        target('p2c alone at least 99.9 %, the best published', alone >= best, percent(alone)),
-        target('all defaults at least as good', whole >= alone, percent(whole)),
+        formatBenchmarkTarget(
+          'p2c alone at least 99.9 %, the best published',
+          alone >= best,
+          percent(alone),
+        ),
+        formatBenchmarkTarget('all defaults at least as good', whole >= alone, percent(whole)),
       ],
     },
     {
@@ -45,7 +49,7 @@ export async function benchBalance(): Promise<void> {
   ]);
 }
 
-function total(variant: Variant): BalanceResult {
+function total(variant: BalancerVariant): BalanceResult {
   const results = seeds.map((seed) => runExperiment(variant, seed));
   const sum = (pick: (result: BalanceResult) => number): number =>
     results.reduce((all, result) => all + pick(result), 0);
@@ -62,7 +66,7 @@ function total(variant: Variant): BalanceResult {
 const share = ({ succeeded, calls }: BalanceResult): number => succeeded / calls;
 const percent = (value: number): string => `${(value * 100).toFixed(2)} %`;
 
-function row({ name }: Variant, result: BalanceResult): string {
+function row({ name }: BalancerVariant, result: BalanceResult): string {
   const { intoTheSlow, p50Ms, p99Ms, p999Ms } = result;
   const quantiles = [p50Ms, p99Ms, p999Ms].map((ms) => Math.round(ms)).join(' | ');
   const perRun = Math.round(intoTheSlow / seeds.length);

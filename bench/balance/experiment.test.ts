@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { runExperiment, type Variant, variants } from './experiment.ts';
+import { type BalancerVariant, balancerVariants, runExperiment } from './experiment.ts';
 
 const success = (name: string): number => {
-  const variant = variants.find((each) => each.name === name) as Variant;
+  const variant = balancerVariants.find((each) => each.name === name) as BalancerVariant;
   const { succeeded, calls } = runExperiment(variant, 1);
   return succeeded / calls;
 };
@@ -22,7 +22,7 @@ describe('one slow instance of ten', () => {
   });
 
   it('gives the same results for the same seed', () => {
-    const [variant] = variants as [Variant];
+    const [variant] = balancerVariants as [BalancerVariant];
     expect(runExperiment(variant, 7)).toEqual(runExperiment(variant, 7));
   });
 });

@@ -18,7 +18,7 @@ import { Prng } from 'holdfast/std';
  * one-second timeout. The result is the share of calls that succeed. The callers and policies are the
  * production code; the instances and the network are simulated.
  */
-export interface Variant {
+export interface BalancerVariant {
   readonly name: string;
   readonly policy: UpstreamPolicy;
   readonly idempotent: boolean;
@@ -44,13 +44,13 @@ const callsPerS = 500;
 const service = 'a';
 
 /** Isolates the balancer: as in the experiment, there are no retries and no ejection. */
-const bare = (balance: Balance): Variant => ({
+const bare = (balance: Balance): BalancerVariant => ({
   name: `${balance} alone`,
   policy: { balance, eject: false, attemptsMax: 1 },
   idempotent: false,
 });
 
-export const variants: readonly Variant[] = [
+export const balancerVariants: readonly BalancerVariant[] = [
   bare('round-robin'),
   bare('least-in-flight'),
   bare('p2c'),
@@ -59,7 +59,7 @@ export const variants: readonly Variant[] = [
   { name: 'all defaults, idempotent calls', policy: {}, idempotent: true },
 ];
 
-export function runExperiment({ policy, idempotent }: Variant, seed: number): BalanceResult {
+export function runExperiment({ policy, idempotent }: BalancerVariant, seed: number): BalanceResult {
   const simulation = createSimulation({ seed });
   const latenciesMs: number[] = [];
   let calls = 0;

@@ -1,12 +1,17 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import type { Child } from '../measure/child.ts';
-import { startChild } from '../measure/child.ts';
+import type { MeasuredProcess } from '../measure/child.ts';
+import { startMeasuredProcess } from '../measure/child.ts';
 import { requireProgram, startNginx } from '../measure/programs.ts';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Row, type Sample, summaryRows } from '../measure/rounds.ts';
-import { concurrency } from './loop.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import {
+  runBenchmarkRounds,
+  summaryRows,
+  type ThroughputSample,
+  type ThroughputSummaryRow,
+} from '../measure/rounds.ts';
+import { callConcurrency } from './loop.ts';
 
 const rounds = 3;
 const nginxPort = 17_080;
@@ -19,7 +24,7 @@ export async function benchCalls(): Promise<void> {
   const nginx = await startNginx(nginxPort, '{"echo":"hello"}');
   const holdfast = await startServer('holdfast');
   const grpcJs = await startServer('grpc-js');
-  const targets: Record<string, Child> = {
+  const targets: Record<string, MeasuredProcess> = {
     ...Object.fromEntries(overHttp.map((name) => [name, nginx])),
     'holdfast-grpc': holdfast,
     'grpc-js': grpcJs,
@@ -27,8 +32,8 @@ export async function benchCalls(): Promise<void> {
     'holdfast-grpc to its server': grpcJs,
   };
   try {
-    const samples = await inRounds(Object.keys(targets), rounds, (name) =>
-      runClient(name.split(' ')[0] as string, (targets[name] as Child).port),
+    const samples = await runBenchmarkRounds(Object.keys(targets), rounds, (name) =>
+      runClient(name.split(' ')[0] as string, (targets[name] as MeasuredProcess).port),
     );
     write(summaryRows(samples, 'undici'), summaryRows(samples, 'grpc-js'));
   } finally {
@@ -36,32 +41,33 @@ export async function benchCalls(): Promise<void> {
   }
 }
 
-function startServer(name: string): Promise<Child> {
-  return startChild(path.join(import.meta.dirname, 'servers', `${name}.ts`));
+function startServer(name: string): Promise<MeasuredProcess> {
+  return startMeasuredProcess(path.join(import.meta.dirname, 'servers', `${name}.ts`));
 }
 
-async function runClient(name: string, port: number): Promise<Sample> {
+async function runClient(name: string, port: number): Promise<ThroughputSample> {
   const file = path.join(import.meta.dirname, 'clients', `${name}.ts`);
   const { stdout } = await run(process.execPath, [file, String(port)]);
-  return JSON.parse(stdout.trim().split('\n').at(-1) as string) as Sample;
+  return JSON.parse(stdout.trim().split('\n').at(-1) as string) as ThroughputSample;
 }
 
-function write(againstUndici: Row[], againstGrpcJs: Row[]): void {
-  const of = (all: Row[], name: string): Row => all.find((row) => row.name === name) as Row;
+function write(againstUndici: ThroughputSummaryRow[], againstGrpcJs: ThroughputSummaryRow[]): void {
+  const of = (all: ThroughputSummaryRow[], name: string): ThroughputSummaryRow =>
+    all.find((row) => row.name === name) as ThroughputSummaryRow;
   const request = of(againstUndici, 'holdfast-request');
   const grpc = of(againstGrpcJs, 'holdfast-grpc');
   const grpcNames = ['grpc-js', 'holdfast-grpc', 'grpc-js to our server', 'holdfast-grpc to its server'];
-  report('calls', [
+  writeBenchmarkReport('calls', [
     {
       title: 'Over HTTP/1.1',
-      lines: table(
+      lines: formatThroughputTable(
         againstUndici.filter((row) => overHttp.includes(row.name)),
         'undici',
       ),
     },
     {
       title: 'Typed gRPC',
-      lines: table(
+      lines: formatThroughputTable(
         againstGrpcJs.filter((row) => grpcNames.includes(row.name)),
         'grpc-js',
       ),
@@ -69,19 +75,19 @@ function write(againstUndici: Row[], againstGrpcJs: Row[]): void {
     {
       title: 'Targets',
       lines: [
-        target(
+        formatBenchmarkTarget(
           'lean request at least 0.85 of bare undici',
           request.ratio >= 0.85,
           request.ratio.toFixed(2),
         ),
-        target('typed gRPC at least 2x grpc-js', grpc.ratio >= 2, grpc.ratio.toFixed(2)),
+        formatBenchmarkTarget('typed gRPC at least 2x grpc-js', grpc.ratio >= 2, grpc.ratio.toFixed(2)),
       ],
     },
     {
       title: 'Method',
       lines: [
         '`npm run bench -- calls`. Each client is a process of its own that calls in a closed loop,',
-        `${concurrency} at a time, 1.5 s to warm up and 4 s measured; ${rounds} rounds, each client`,
+        `${callConcurrency} at a time, 1.5 s to warm up and 4 s measured; ${rounds} rounds, each client`,
         'once a round, each round beginning with the next of them; medians, and ratios within a round. CPU',
         'is user and system time of the client process.',
         'HTTP clients call an nginx with one worker that returns `{"echo":"hello"}`; every client parses',

@@ -1,19 +1,19 @@
-import type { Sample } from '../measure/rounds.ts';
+import type { ThroughputSample } from '../measure/rounds.ts';
 
-export const concurrency = 64;
+export const callConcurrency = 64;
 const warmupMs = 1_500;
-export const measuredMs = 4_000;
+export const callMeasurementMs = 4_000;
 
 /** Calls in a closed loop, `concurrency` at a time, and prints what a call cost this process. */
-export async function loop(call: () => Promise<unknown>): Promise<void> {
+export async function runClosedCallLoop(call: () => Promise<unknown>): Promise<void> {
   await during(warmupMs, call);
   console.log('measuring');
   const cpu = process.cpuUsage();
   const startedAtMs = performance.now();
-  const calls = await during(measuredMs, call);
+  const calls = await during(callMeasurementMs, call);
   const tookMs = performance.now() - startedAtMs;
   const { user, system } = process.cpuUsage(cpu);
-  const sample: Sample = { perS: (calls * 1_000) / tookMs, cpuUs: (user + system) / calls };
+  const sample: ThroughputSample = { perS: (calls * 1_000) / tookMs, cpuUs: (user + system) / calls };
   console.log(JSON.stringify(sample));
   process.exit(0);
 }
@@ -27,12 +27,12 @@ async function during(ms: number, call: () => Promise<unknown>): Promise<number>
       calls += 1;
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, one));
+  await Promise.all(Array.from({ length: callConcurrency }, one));
   return calls;
 }
 
 /** Every client checks its responses, so that a wrong one cannot count as a fast one. */
-export function check(value: unknown): void {
+export function checkEchoResponse(value: unknown): void {
   if ((value as { echo?: unknown } | undefined)?.echo !== 'hello') {
     throw new Error(`Wrong answer: ${JSON.stringify(value)}`);
   }

@@ -2,14 +2,14 @@ import path from 'node:path';
 import type { ServiceProcess } from 'holdfast/service/testing';
 import { cpuUsOf } from '../measure/child.ts';
 import { type WrkOptions, wrk } from '../measure/programs.ts';
-import { accountSeconds, checkClients, signInClients } from './settings.ts';
+import { accountLoadSeconds, signInClients, tokenCheckClientCount } from './settings.ts';
 
-export interface Accounts {
-  readonly signIns: Figures;
-  readonly checks: Figures;
+export interface AccountThroughput {
+  readonly signIns: ThroughputAndCpu;
+  readonly checks: ThroughputAndCpu;
 }
 
-export interface Figures {
+export interface ThroughputAndCpu {
   readonly perS: number;
   /** Authen's CPU time per request. */
   readonly cpuUs: number;
@@ -18,15 +18,18 @@ export interface Figures {
 const account = { username: 'accounts', password: 'the word of accounts' };
 
 /** Measures authen's throughput of sign-ins and user lookups. */
-export async function measureAccounts(authen: ServiceProcess): Promise<Accounts> {
+export async function measureAccountThroughput(authen: ServiceProcess): Promise<AccountThroughput> {
   const names = { first_name: 'Bench', last_name: 'Customer' };
   await authen.ask('POST', '/authen/signup', { ...account, ...names });
   const { body } = await authen.ask('POST', '/authen/signin', account);
   const script = path.join(import.meta.dirname, 'sign-in.lua');
   const headers = [`Authorization: Bearer ${body.token}`];
-  const measure = (target: string, options: Pick<WrkOptions, 'connections' | 'script'>): Figures => {
+  const measure = (
+    target: string,
+    options: Pick<WrkOptions, 'connections' | 'script'>,
+  ): ThroughputAndCpu => {
     const before = cpuUsOf(authen.pid as number);
-    const lookupOptions = { ...options, headers, seconds: accountSeconds };
+    const lookupOptions = { ...options, headers, seconds: accountLoadSeconds };
     const { perS, requests, errors } = wrk(`${authen.url}${target}`, lookupOptions);
     if (errors > 0) throw new Error(`${errors} requests to ${target} failed.`);
     return { perS, cpuUs: (cpuUsOf(authen.pid as number) - before) / requests };
@@ -34,6 +37,6 @@ export async function measureAccounts(authen: ServiceProcess): Promise<Accounts>
   const check = `/utilities/check?user_id=${body.user_id}`;
   return {
     signIns: measure('/authen/signin', { connections: signInClients, script }),
-    checks: measure(check, { connections: checkClients }),
+    checks: measure(check, { connections: tokenCheckClientCount }),
   };
 }

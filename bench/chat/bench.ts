@@ -2,42 +2,48 @@ import { loadavg } from 'node:os';
 import path from 'node:path';
 import { newPostgres } from 'holdfast/database/testing/postgres';
 import { ServiceProcess } from 'holdfast/service/testing';
-import { dataFolder } from '../kvs/disk.ts';
+import { createBenchDataFolder } from '../kvs/disk.ts';
 import { requireProgram } from '../measure/programs.ts';
-import { measureAccounts } from './accounts.ts';
-import { type Candidate, names, productionSettings, startChat, startSocketIo } from './candidates.ts';
+import { measureAccountThroughput } from './accounts.ts';
+import {
+  type ChatServerCandidate,
+  chatCandidateNames,
+  productionSettings,
+  startChat,
+  startSocketIo,
+} from './candidates.ts';
 import { measureFanOut } from './fan-out.ts';
-import { write } from './results.ts';
-import { measureStoring } from './storing.ts';
+import { writeChatReport } from './results.ts';
+import { measureMessageStorageRate } from './storing.ts';
 
 /** Measures the barbershop's chat against socket.io, authen's throughput, and message storage rates. */
 export async function benchChat(): Promise<void> {
   requireProgram('wrk', 'wrk');
   const [loadBefore = 0] = loadavg();
-  const folder = dataFolder();
+  const folder = createBenchDataFolder();
   const folderOf = (name: string): string => path.join(folder, name);
   const authen = new ServiceProcess('systems/barbershop/authen/main.ts', {
     env: { ...productionSettings, HOLDFAST_DATA: folderOf('authen') },
   });
-  const candidates: Candidate[] = [];
+  const candidates: ChatServerCandidate[] = [];
   try {
     await authen.start();
     candidates.push(await startSocketIo());
-    candidates.push(await startChat(names.keepsNothing, authen, ':memory:'));
-    candidates.push(await startChat(names.durable, authen, folderOf('chat')));
+    candidates.push(await startChat(chatCandidateNames.keepsNothing, authen, ':memory:'));
+    candidates.push(await startChat(chatCandidateNames.durable, authen, folderOf('chat')));
     const fanOuts = await measureFanOut(candidates);
-    const accounts = await measureAccounts(authen);
+    const accounts = await measureAccountThroughput(authen);
     const stored = {
-      SQLite: await measureStoring({ file: folderOf('storing.sqlite') }),
-      PostgreSQL: await withPostgres(measureStoring),
+      SQLite: await measureMessageStorageRate({ file: folderOf('storing.sqlite') }),
+      PostgreSQL: await withPostgres(measureMessageStorageRate),
     };
-    write({ fanOuts, accounts, stored, folder, loadBefore });
+    writeChatReport({ fanOuts, accounts, stored, folder, loadBefore });
   } finally {
     await Promise.all([...candidates.map((candidate) => candidate.stop()), authen.kill()]);
   }
 }
 
-async function withPostgres(measure: typeof measureStoring): Promise<number> {
+async function withPostgres(measure: typeof measureMessageStorageRate): Promise<number> {
   const { place, remove } = await newPostgres();
   try {
     return await measure(place);

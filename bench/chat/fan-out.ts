@@ -1,13 +1,26 @@
-import { inOrderOf, inRounds, median, type Sample } from '../measure/rounds.ts';
-import type { Candidate } from './candidates.ts';
-import type { DeliveryResults, Members } from './members.ts';
-import { type Crowd, crowds, latencyRounds, loadShare, measuredMs, rounds, warmupMs } from './settings.ts';
+import {
+  median,
+  rotateCandidatesForRound,
+  runBenchmarkRounds,
+  type ThroughputSample,
+} from '../measure/rounds.ts';
+import type { ChatServerCandidate } from './candidates.ts';
+import type { ChatMembersProcess, DeliveryResults } from './members.ts';
+import {
+  type ChatRoomWorkload,
+  chatMeasurementMs,
+  chatRoomWorkloads,
+  chatRoundCount,
+  latencyCpuUtilization,
+  latencyRounds,
+  warmupMs,
+} from './settings.ts';
 
 /** `perS` counts deliveries, and `cpuUs` is the server's CPU time per delivery. */
-export type Samples = ReadonlyMap<string, readonly Sample[]>;
+export type SamplesByCandidate = ReadonlyMap<string, readonly ThroughputSample[]>;
 
 /** Latency measured at the same CPU utilization for every candidate. */
-export interface Latency {
+export interface DeliveryLatency {
   readonly name: string;
   /** Messages per second from all members together. */
   readonly perS: number;
@@ -15,21 +28,23 @@ export interface Latency {
   readonly p99Ms: number;
 }
 
-export interface FanOut {
-  readonly crowd: Crowd;
-  readonly samples: Samples;
-  readonly latencies: readonly Latency[];
+export interface FanOutMeasurement {
+  readonly crowd: ChatRoomWorkload;
+  readonly samples: SamplesByCandidate;
+  readonly latencies: readonly DeliveryLatency[];
 }
 
 interface Place {
-  readonly candidate: Candidate;
-  readonly members: Members;
+  readonly candidate: ChatServerCandidate;
+  readonly members: ChatMembersProcess;
 }
 
 /** Measures the cost and latency of delivering a message to every member of its room. */
-export async function measureFanOut(candidates: readonly Candidate[]): Promise<readonly FanOut[]> {
-  const all: FanOut[] = [];
-  for (const crowd of crowds) {
+export async function measureFanOut(
+  candidates: readonly ChatServerCandidate[],
+): Promise<readonly FanOutMeasurement[]> {
+  const all: FanOutMeasurement[] = [];
+  for (const crowd of chatRoomWorkloads) {
     console.log(crowd.name);
     const places = new Map<string, Place>();
     for (const candidate of candidates) {
@@ -38,7 +53,7 @@ export async function measureFanOut(candidates: readonly Candidate[]): Promise<r
       // Warm up the JIT.
       await members.talk({ perS: crowd.perS, forMs: warmupMs });
     }
-    const samples = await inRounds([...places.keys()], rounds, async (name) => {
+    const samples = await runBenchmarkRounds([...places.keys()], chatRoundCount, async (name) => {
       const place = places.get(name) as Place;
       return costOf(place, crowd);
     });
@@ -48,26 +63,32 @@ export async function measureFanOut(candidates: readonly Candidate[]): Promise<r
   return all;
 }
 
-async function costOf({ candidate, members }: Place, { perS }: Crowd): Promise<Sample> {
+async function costOf(
+  { candidate, members }: Place,
+  { perS }: ChatRoomWorkload,
+): Promise<ThroughputSample> {
   const beforeUs = candidate.cpuUs();
-  const { deliveries } = await members.talk({ perS, forMs: measuredMs });
-  return { perS: deliveries / (measuredMs / 1_000), cpuUs: (candidate.cpuUs() - beforeUs) / deliveries };
+  const { deliveries } = await members.talk({ perS, forMs: chatMeasurementMs });
+  return {
+    perS: deliveries / (chatMeasurementMs / 1_000),
+    cpuUs: (candidate.cpuUs() - beforeUs) / deliveries,
+  };
 }
 
 async function measureLatencies(
   places: readonly Place[],
-  crowd: Crowd,
-  samples: Samples,
-): Promise<readonly Latency[]> {
+  crowd: ChatRoomWorkload,
+  samples: SamplesByCandidate,
+): Promise<readonly DeliveryLatency[]> {
   const perSOf = (name: string): number => {
     const cpuUs = median((samples.get(name) ?? []).map((sample) => sample.cpuUs));
-    return Math.round((loadShare * 1e6) / (cpuUs * crowd.members));
+    return Math.round((latencyCpuUtilization * 1e6) / (cpuUs * crowd.members));
   };
   const seen = new Map<string, DeliveryResults[]>(places.map(({ candidate }) => [candidate.name, []]));
   for (let round = 1; round <= latencyRounds; round++) {
-    for (const { candidate, members } of inOrderOf(round, places)) {
+    for (const { candidate, members } of rotateCandidatesForRound(round, places)) {
       const { name } = candidate;
-      seen.get(name)?.push(await members.talk({ perS: perSOf(name), forMs: measuredMs }));
+      seen.get(name)?.push(await members.talk({ perS: perSOf(name), forMs: chatMeasurementMs }));
     }
   }
   return [...seen].map(([name, heard]) => ({

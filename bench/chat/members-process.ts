@@ -2,7 +2,13 @@ import { setTimeout } from 'node:timers/promises';
 import { Prng } from 'holdfast/std';
 import { WebSocket } from 'ws';
 import { percentile } from '../measure/percentile.ts';
-import type { ConnectionPlan, DeliveryResults, Dialect, Run, Seat } from './members.ts';
+import type {
+  ChatLoadOptions,
+  ChatMemberLogin,
+  ChatProtocol,
+  ConnectionPlan,
+  DeliveryResults,
+} from './members.ts';
 
 /** Connections that are opened at once. */
 const openingMax = 50;
@@ -23,7 +29,7 @@ const chatMessage = (message: string, id: string): string =>
   JSON.stringify({ type: 'chat_message', message, id });
 
 /** For socket.io: Engine.IO 4, Socket.IO 5; 2 is a ping, 40 joins, 42 is an event. */
-const speeches: Readonly<Record<Dialect, Speech>> = {
+const speeches: Readonly<Record<ChatProtocol, Speech>> = {
   holdfast: {
     welcome: '{"type":"chat_message"',
     say: chatMessage,
@@ -44,7 +50,7 @@ let sentCount = 0;
 let latenciesMs: number[] = [];
 let onDelivery: () => void = () => {};
 
-process.on('message', (asked: ConnectionPlan | Run) => {
+process.on('message', (asked: ConnectionPlan | ChatLoadOptions) => {
   void ('dialect' in asked ? enter(asked) : talk(asked)).then((answer) => process.send?.(answer));
 });
 process.on('disconnect', () => process.exit());
@@ -62,7 +68,7 @@ async function enter(entrance: ConnectionPlan): Promise<string> {
   return 'ready';
 }
 
-async function connect({ url, headers }: Seat): Promise<WebSocket> {
+async function connect({ url, headers }: ChatMemberLogin): Promise<WebSocket> {
   const socket = new WebSocket(url, { headers, perMessageDeflate: false });
   const isIn = Promise.withResolvers<void>();
   socket.on('open', () => speech.greeting !== undefined && socket.send(speech.greeting));
@@ -89,7 +95,7 @@ function hear(frame: Buffer): void {
 const gapMs = (perS: number): number => (-Math.log(1 - prng.fraction()) * 1_000) / perS;
 
 /** Messages are due at random times, whatever the server does. */
-async function talk({ perS, forMs }: Run): Promise<DeliveryResults> {
+async function talk({ perS, forMs }: ChatLoadOptions): Promise<DeliveryResults> {
   latenciesMs = [];
   let expected = 0;
   const fromMs = performance.now();

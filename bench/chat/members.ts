@@ -3,21 +3,21 @@ import { once } from 'node:events';
 import path from 'node:path';
 
 /** The protocol that members use. */
-export type Dialect = 'socket.io' | 'holdfast';
+export type ChatProtocol = 'socket.io' | 'holdfast';
 
 /** A member's URL and credentials. */
-export interface Seat {
+export interface ChatMemberLogin {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
 /** The members to connect, by room. */
 export interface ConnectionPlan {
-  readonly dialect: Dialect;
-  readonly rooms: readonly (readonly Seat[])[];
+  readonly dialect: ChatProtocol;
+  readonly rooms: readonly (readonly ChatMemberLogin[])[];
 }
 
-export interface Run {
+export interface ChatLoadOptions {
   /** Messages that all members together send. */
   readonly perS: number;
   readonly forMs: number;
@@ -33,14 +33,14 @@ export interface DeliveryResults {
 }
 
 /** Connected members of many rooms, in a process of their own. */
-export class Members {
+export class ChatMembersProcess {
   readonly #child: ChildProcess;
   /** Rejects when the process has ended. */
   readonly #ended: Promise<never>;
 
   /** Resolves when all are in their rooms. */
-  static async enter(entrance: ConnectionPlan): Promise<Members> {
-    const members = new Members(fork(path.join(import.meta.dirname, 'members-process.ts')));
+  static async enter(entrance: ConnectionPlan): Promise<ChatMembersProcess> {
+    const members = new ChatMembersProcess(fork(path.join(import.meta.dirname, 'members-process.ts')));
     await members.#ask(entrance);
     return members;
   }
@@ -51,7 +51,7 @@ export class Members {
     this.#ended.catch(() => {});
   }
 
-  async talk(run: Run): Promise<DeliveryResults> {
+  async talk(run: ChatLoadOptions): Promise<DeliveryResults> {
     const heard = (await this.#ask(run)) as DeliveryResults;
     if (heard.deliveries === heard.expected) return heard;
     throw new Error(`Of ${heard.expected} deliveries ${heard.deliveries} came.`);

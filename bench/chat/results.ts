@@ -1,18 +1,18 @@
 import { availableParallelism } from 'node:os';
-import { fileSystemOf, syncUs } from '../kvs/disk.ts';
-import { report, target } from '../measure/report.ts';
+import { fileSystemOf, measureFsyncLatencyUs } from '../kvs/disk.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { summaryRows } from '../measure/rounds.ts';
-import type { Accounts, Figures } from './accounts.ts';
-import { names } from './candidates.ts';
-import type { FanOut, Latency } from './fan-out.ts';
+import type { AccountThroughput, ThroughputAndCpu } from './accounts.ts';
+import { chatCandidateNames } from './candidates.ts';
+import type { DeliveryLatency, FanOutMeasurement } from './fan-out.ts';
 import * as settings from './settings.ts';
 
 const p50RatioMax = 2;
 const p99MaxMs = 50;
 
 export interface ChatMeasurements {
-  readonly fanOuts: readonly FanOut[];
-  readonly accounts: Accounts;
+  readonly fanOuts: readonly FanOutMeasurement[];
+  readonly accounts: AccountThroughput;
   /** Messages a second, by database. */
   readonly stored: Readonly<Record<string, number>>;
   /** The data folder. */
@@ -21,9 +21,9 @@ export interface ChatMeasurements {
   readonly loadBefore: number;
 }
 
-export function write({ fanOuts, accounts, stored, folder, loadBefore }: ChatMeasurements): void {
-  const syncMs = syncUs(folder) / 1_000;
-  report('chat', [
+export function writeChatReport({ fanOuts, accounts, stored, folder, loadBefore }: ChatMeasurements): void {
+  const syncMs = measureFsyncLatencyUs(folder) / 1_000;
+  writeBenchmarkReport('chat', [
     ...fanOuts.map((fanOut) => ({ title: titleOf(fanOut), lines: fanOutTable(fanOut) })),
     { title: 'Accounts and storage', lines: figuresTable(accounts, stored) },
     { title: 'Targets', lines: fanOuts.flatMap((fanOut) => targetLines(fanOut, syncMs)) },
@@ -31,20 +31,22 @@ export function write({ fanOuts, accounts, stored, folder, loadBefore }: ChatMea
   ]);
 }
 
-const titleOf = ({ crowd: { name, perS } }: FanOut): string =>
+const titleOf = ({ crowd: { name, perS } }: FanOutMeasurement): string =>
   `${name}, ${perS.toLocaleString('en')} messages/s`;
 
 /** How many times as much socket.io spends on a delivery. */
-const cheaperBy = ({ samples }: FanOut, name: string): number =>
-  1 / (summaryRows(samples, names.socketIo).find((row) => row.name === name)?.cpuRatio ?? Number.NaN);
+const cheaperBy = ({ samples }: FanOutMeasurement, name: string): number =>
+  1 /
+  (summaryRows(samples, chatCandidateNames.socketIo).find((row) => row.name === name)?.cpuRatio ??
+    Number.NaN);
 
-function fanOutTable(fanOut: FanOut): readonly string[] {
-  const latencyOf = (name: string): Latency | undefined =>
+function fanOutTable(fanOut: FanOutMeasurement): readonly string[] {
+  const latencyOf = (name: string): DeliveryLatency | undefined =>
     fanOut.latencies.find((latency) => latency.name === name);
   return [
     `| | CPU us/delivery | socket.io / it | at half load: messages/s | p50 ms | p99 ms |`,
     '|---|---:|---:|---:|---:|---:|',
-    ...summaryRows(fanOut.samples, names.socketIo).map(({ name, cpuUs }) => {
+    ...summaryRows(fanOut.samples, chatCandidateNames.socketIo).map(({ name, cpuUs }) => {
       const { perS = 0, p50Ms = Number.NaN, p99Ms = Number.NaN } = latencyOf(name) ?? {};
       const cells = [cpuUs.toFixed(2), cheaperBy(fanOut, name).toFixed(2), perS.toLocaleString('en')];
       return `| ${name} | ${cells.join(' | ')} | ${p50Ms.toFixed(1)} | ${p99Ms.toFixed(1)} |`;
@@ -53,10 +55,10 @@ function fanOutTable(fanOut: FanOut): readonly string[] {
 }
 
 function figuresTable(
-  { signIns, checks }: Accounts,
+  { signIns, checks }: AccountThroughput,
   stored: ChatMeasurements['stored'],
 ): readonly string[] {
-  const line = (name: string, { perS, cpuUs }: Figures): string =>
+  const line = (name: string, { perS, cpuUs }: ThroughputAndCpu): string =>
     `| ${name} | ${Math.round(perS).toLocaleString('en')} | ${Math.round(cpuUs).toLocaleString('en')} |`;
   return [
     '| | a second | CPU us of authen |',
@@ -69,24 +71,24 @@ function figuresTable(
   ];
 }
 
-function targetLines(fanOut: FanOut, syncMs: number): readonly string[] {
+function targetLines(fanOut: FanOutMeasurement, syncMs: number): readonly string[] {
   const { name, cheaperMin } = fanOut.crowd;
-  const cheaper = cheaperBy(fanOut, names.durable);
+  const cheaper = cheaperBy(fanOut, chatCandidateNames.durable);
   const latencyOf = (candidate: string) => fanOut.latencies.find((latency) => latency.name === candidate);
-  const { p50Ms = Number.NaN, p99Ms = Number.NaN } = latencyOf(names.durable) ?? {};
-  const p50Ratio = p50Ms / ((latencyOf(names.socketIo)?.p50Ms ?? Number.NaN) + syncMs);
+  const { p50Ms = Number.NaN, p99Ms = Number.NaN } = latencyOf(chatCandidateNames.durable) ?? {};
+  const p50Ratio = p50Ms / ((latencyOf(chatCandidateNames.socketIo)?.p50Ms ?? Number.NaN) + syncMs);
   return [
-    target(
+    formatBenchmarkTarget(
       `${name}: socket.io's CPU at least ${cheaperMin}x ours, durable`,
       cheaper >= cheaperMin,
       cheaper.toFixed(2),
     ),
-    target(
+    formatBenchmarkTarget(
       `${name}: p50 at most ${p50RatioMax}x socket.io's plus one fsync of ${syncMs.toFixed(2)} ms, durable`,
       p50Ratio <= p50RatioMax,
       p50Ratio.toFixed(2),
     ),
-    target(
+    formatBenchmarkTarget(
       `${name}: p99 below ${p99MaxMs} ms at half load, durable`,
       p99Ms < p99MaxMs,
       `${p99Ms.toFixed(1)} ms`,
@@ -98,11 +100,23 @@ const loadLine = (before: number): string =>
   `On ${availableParallelism()} processors the load average was ${before.toFixed(1)} before the bench.`;
 
 function method(folder: string): readonly string[] {
-  const { rounds, latencyRounds, loadShare, signInClients, checkClients } = settings;
-  const { accountSeconds, pendingMessageCount, storingRounds } = settings;
-  const [warmupS, measuredS, storingS] = [settings.warmupMs, settings.measuredMs, settings.storingMs].map(
-    (ms) => ms / 1_000,
-  );
+  const {
+    chatRoundCount: rounds,
+    latencyRounds,
+    latencyCpuUtilization: loadShare,
+    signInClients,
+    tokenCheckClientCount: checkClients,
+  } = settings;
+  const {
+    accountLoadSeconds: accountSeconds,
+    pendingMessageCount,
+    storageRoundCount: storingRounds,
+  } = settings;
+  const [warmupS, measuredS, storingS] = [
+    settings.warmupMs,
+    settings.chatMeasurementMs,
+    settings.storageMeasurementMs,
+  ].map((ms) => ms / 1_000);
   return [
     '`npm run bench -- chat`. Each server is one process, its members are connected over WebSockets from',
     'another one, all on loopback of this machine. A random member of a random room says something at',

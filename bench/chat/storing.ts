@@ -4,15 +4,15 @@ import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { MessageWriteBatcher } from '../../systems/barbershop/chat/inbox.ts';
 import { MessageRepository } from '../../systems/barbershop/chat/messages.ts';
-import { migrations, type Tables } from '../../systems/barbershop/chat/schema.ts';
+import { type ChatTables, migrations } from '../../systems/barbershop/chat/schema.ts';
 import { chatEvents } from '../../systems/barbershop/events.ts';
 import { median } from '../measure/rounds.ts';
-import { pendingMessageCount, storingMs, storingRounds } from './settings.ts';
+import { pendingMessageCount, storageMeasurementMs, storageRoundCount } from './settings.ts';
 
 const chats = 100;
 
 /** Measures durably stored messages per second, with the backlog that a loaded instance may have. */
-export async function measureStoring(place: DatabasePlace): Promise<number> {
+export async function measureMessageStorageRate(place: DatabasePlace): Promise<number> {
   const host = nodeHost({ faultsAllowed: false });
   const { clock } = host;
   const database = await openDatabase(place, { host, schema: { owner: 'chat', migrations } });
@@ -21,14 +21,15 @@ export async function measureStoring(place: DatabasePlace): Promise<number> {
     const chatIds = await makeChats(database);
     const inbox = new MessageWriteBatcher(new MessageRepository(database, clock), clock, () => {});
     const perS: number[] = [];
-    for (let round = 1; round <= storingRounds; round++) perS.push(await storeFor(inbox, chatIds, round));
+    for (let round = 1; round <= storageRoundCount; round++)
+      perS.push(await storeFor(inbox, chatIds, round));
     return median(perS);
   } finally {
     await database.destroy();
   }
 }
 
-async function makeChats(database: Database<Tables>): Promise<readonly number[]> {
+async function makeChats(database: Database<ChatTables>): Promise<readonly number[]> {
   const rows = Array.from({ length: chats }, (_, index) => ({
     identifier: `${index}`,
     customer_id: 1,
@@ -46,7 +47,7 @@ async function storeFor(
   let stored = 0;
   const keepPosting = async (_: unknown, writer: number): Promise<void> => {
     const chatId = chatIds[writer % chats] as number;
-    for (let count = 0; performance.now() < fromMs + storingMs; count++) {
+    for (let count = 0; performance.now() < fromMs + storageMeasurementMs; count++) {
       const clientId = `${round} ${writer} ${count}`;
       await inbox.post({ chatId, userId: 1, author: 'Anna D.', text: 'Do you have time?', clientId });
       stored += 1;

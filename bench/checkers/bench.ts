@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { report, target } from '../measure/report.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 
 const program = path.resolve(import.meta.dirname, '../../src/verification/checkers/causal/check.bench.ts');
@@ -27,7 +27,7 @@ export async function benchCheckers(): Promise<void> {
   const untold = sizes.map((size) => measure('checker', 'untold', size));
   const fast = small.map((size) => measure('checker', 'untold', size));
   const slow = small.map((size) => measure('reference', 'untold', size));
-  report('checkers', [
+  writeBenchmarkReport('checkers', [
     { title: 'Causal consistency, gets tell which delete they saw', lines: table(told) },
     { title: 'Causal consistency, gets that find nothing tell nothing', lines: table(untold) },
     { title: 'Beside the second implementation', lines: comparison(fast, slow) },
@@ -73,13 +73,17 @@ function targets(deletes: Deletes, runs: readonly Figures[]): readonly string[] 
   const [bestS, peakMib] = [bestMs(runs.at(-1)) / 1_000, runs.at(-1)?.peakMib ?? Number.NaN];
   const growth = bestMs(runs.at(-1)) / bestMs(runs.at(-2)) / 10;
   return [
-    target(`${deletes}: 10^6 operations in ${timeMaxS} s`, bestS < timeMaxS, `${bestS.toFixed(2)} s`),
-    target(
+    formatBenchmarkTarget(
+      `${deletes}: 10^6 operations in ${timeMaxS} s`,
+      bestS < timeMaxS,
+      `${bestS.toFixed(2)} s`,
+    ),
+    formatBenchmarkTarget(
       `${deletes}: in ${memoryMaxMib} MiB, the history included`,
       peakMib < memoryMaxMib,
       `${number(peakMib)} MiB`,
     ),
-    target(
+    formatBenchmarkTarget(
       `${deletes}: an operation of 10^6 costs at most ${growthMax} times one of 10^5`,
       growth < growthMax,
       `${growth.toFixed(2)} times`,

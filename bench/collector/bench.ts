@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { report, target } from '../measure/report.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 
 const program = path.resolve(import.meta.dirname, '../../src/servers/collector/scale.bench.ts');
 const records = 5_000_000;
@@ -32,7 +32,7 @@ export async function benchCollector(): Promise<void> {
   console.log(`Sending ${number(records)} records; this takes some minutes ...`);
   const text = execFileSync(process.execPath, [program, String(records)], { encoding: 'utf8' });
   const figures = JSON.parse(text) as Figures;
-  report('collector', [
+  writeBenchmarkReport('collector', [
     { title: 'Taking log records in', lines: intake(figures) },
     { title: `Finding some of ${number(records)}`, lines: searches(figures) },
     { title: 'Targets', lines: targets(figures) },
@@ -72,15 +72,19 @@ function targets({ perS, cpuUs, lost, searches: all }: Figures): readonly string
   const slowest = Math.max(...all.map(({ pageMs }) => pageMs));
   const slowestCounts = Math.max(...all.map(({ countsMs }) => countsMs));
   return [
-    target(`${number(perSMin)} records/s`, perS >= perSMin, `${number(perS)}/s`),
-    target(
+    formatBenchmarkTarget(`${number(perSMin)} records/s`, perS >= perSMin, `${number(perS)}/s`),
+    formatBenchmarkTarget(
       `${number(perSMin)} records/s with one processor to itself`,
       1e6 / cpuUs >= perSMin,
       `${number(1e6 / cpuUs)}/s`,
     ),
-    target('nothing that was acknowledged is lost', lost === 0, `${lost} records`),
-    target('every search below a second', slowest < searchMsMax, `${number(slowest)} ms`),
-    target('every count below a second', slowestCounts < searchMsMax, `${number(slowestCounts)} ms`),
+    formatBenchmarkTarget('nothing that was acknowledged is lost', lost === 0, `${lost} records`),
+    formatBenchmarkTarget('every search below a second', slowest < searchMsMax, `${number(slowest)} ms`),
+    formatBenchmarkTarget(
+      'every count below a second',
+      slowestCounts < searchMsMax,
+      `${number(slowestCounts)} ms`,
+    ),
   ];
 }
 

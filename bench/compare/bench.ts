@@ -1,26 +1,26 @@
 import { setTimeout } from 'node:timers/promises';
-import { concurrency, measuredMs } from '../calls/loop.ts';
+import { callConcurrency, callMeasurementMs } from '../calls/loop.ts';
 import { runLoad } from '../measure/load.ts';
 import { requireProgram, wrk, wrkAsync } from '../measure/programs.ts';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, median, type Sample, summaryRows } from '../measure/rounds.ts';
-import { Stack, stacks } from './stack.ts';
-import { roles } from './work.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { median, runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import { comparedFrameworks, FrameworkProcesses } from './stack.ts';
+import { benchProcessRoles } from './work.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 9);
-const load = { connections: concurrency, seconds: 3 };
+const load = { connections: callConcurrency, seconds: 3 };
 
-interface ChainSample extends Sample {
+interface ChainSample extends ThroughputSample {
   readonly p99Ms: number;
   readonly errors: number;
   readonly killedP99Ms: number;
 }
 
 /** The same services built with Holdfast, Moleculer and NestJS. */
-export async function benchCompare(): Promise<void> {
+export async function benchFrameworkComparison(): Promise<void> {
   requireProgram('wrk', 'wrk');
-  const calls = summaryRows(await inRounds(stacks, rounds, measureCall), 'moleculer');
-  const chains = await inRounds(stacks, rounds, measureChain);
+  const calls = summaryRows(await runBenchmarkRounds(comparedFrameworks, rounds, measureCall), 'moleculer');
+  const chains = await runBenchmarkRounds(comparedFrameworks, rounds, measureChain);
   const latencies = [...chains].map(([name, samples]) => {
     const of = (key: keyof ChainSample): number => median(samples.map((sample) => sample[key]));
     const errors = samples.map((sample) => sample.errors).join(', ');
@@ -30,12 +30,12 @@ export async function benchCompare(): Promise<void> {
   const ofNest = summaryRows(chains, 'nest')[0]?.ratio ?? Number.NaN;
   const p99Ms = (name: string): number => median(chains.get(name)?.map((sample) => sample.p99Ms) ?? []);
   const p99Ratio = p99Ms('holdfast') / p99Ms('nest');
-  report('compare', [
-    { title: 'A call between two services', lines: table(calls, 'moleculer') },
+  writeBenchmarkReport('compare', [
+    { title: 'A call between two services', lines: formatThroughputTable(calls, 'moleculer') },
     {
       title: 'A request through a gateway and two services',
       lines: [
-        ...table(summaryRows(chains, 'moleculer'), 'moleculer'),
+        ...formatThroughputTable(summaryRows(chains, 'moleculer'), 'moleculer'),
         '',
         '| | p99 ms | p99 ms with a kill | errors with a kill, by round |',
         '|---|---:|---:|---:|',
@@ -45,15 +45,19 @@ export async function benchCompare(): Promise<void> {
     {
       title: 'Targets',
       lines: [
-        target('a call at least 1.2 times Moleculer', ratio >= 1.2, ratio.toFixed(2)),
-        target('a gateway and two services at least 1.2 times NestJS', ofNest >= 1.2, ofNest.toFixed(3)),
-        target('and a p99 no higher', p99Ratio <= 1, `${p99Ratio.toFixed(2)} times`),
+        formatBenchmarkTarget('a call at least 1.2 times Moleculer', ratio >= 1.2, ratio.toFixed(2)),
+        formatBenchmarkTarget(
+          'a gateway and two services at least 1.2 times NestJS',
+          ofNest >= 1.2,
+          ofNest.toFixed(3),
+        ),
+        formatBenchmarkTarget('and a p99 no higher', p99Ratio <= 1, `${p99Ratio.toFixed(2)} times`),
       ],
     },
     {
       title: 'Method',
       lines: [
-        `\`npm run bench -- compare\`. ${concurrency} requests in flight; medians of ${rounds}`,
+        `\`npm run bench -- compare\`. ${callConcurrency} requests in flight; medians of ${rounds}`,
         'rounds with new processes, and ratios within a round. CPU is that of all processes but wrk.',
         'Each service validates its input and output with the same zod schema. The last service has',
         `two instances, of which one gets kill -9 in a further run of ${load.seconds} s.`,
@@ -67,23 +71,23 @@ export async function benchCompare(): Promise<void> {
   ]);
 }
 
-async function measureCall(name: string): Promise<Sample> {
-  await using stack = await Stack.start(name, 1);
+async function measureCall(name: string): Promise<ThroughputSample> {
+  await using stack = await FrameworkProcesses.start(name, 1);
   let beforeUs = 0;
   const begin = (): void => {
     beforeUs = stack.cpuUs();
   };
-  const { perS, cpuUs } = await runLoad<Sample>(
+  const { perS, cpuUs } = await runLoad<ThroughputSample>(
     process.execPath,
     stack.command('caller', 5),
     begin,
     stack.env,
   );
-  return { perS, cpuUs: cpuUs + (stack.cpuUs() - beforeUs) / ((perS * measuredMs) / 1_000) };
+  return { perS, cpuUs: cpuUs + (stack.cpuUs() - beforeUs) / ((perS * callMeasurementMs) / 1_000) };
 }
 
 async function measureChain(name: string): Promise<ChainSample> {
-  await using stack = await Stack.start(name, roles.length);
+  await using stack = await FrameworkProcesses.start(name, benchProcessRoles.length);
   const body = await (await fetch(stack.url)).text();
   if (body !== '{"echo":"hello"}') throw new Error(`${name} responded ${body}`);
   wrk(stack.url, { ...load, seconds: 4 });

@@ -1,12 +1,12 @@
 import { defineApi, implement } from 'holdfast/api';
 import { nodeHost } from 'holdfast/host/node';
 import { type ServiceDefinition, startService } from 'holdfast/service';
-import { check, loop } from '../calls/loop.ts';
-import { Message, readPlace } from './work.ts';
+import { checkEchoResponse, runClosedCallLoop } from '../calls/loop.ts';
+import { EchoMessage, readProcessRoleAndPorts } from './work.ts';
 
-const Back = defineApi('back', { echo: { idempotent: true, input: Message, output: Message } });
-const Front = defineApi('front', { echo: { http: 'GET /echo', input: Message, output: Message } });
-const { role, port } = readPlace();
+const Back = defineApi('back', { echo: { idempotent: true, input: EchoMessage, output: EchoMessage } });
+const Front = defineApi('front', { echo: { http: 'GET /echo', input: EchoMessage, output: EchoMessage } });
+const { role, port } = readProcessRoleAndPorts();
 let call: () => Promise<unknown> = async () => {};
 
 const services: Record<string, ServiceDefinition> = {
@@ -25,5 +25,5 @@ const services: Record<string, ServiceDefinition> = {
 };
 const host = nodeHost({ faultsAllowed: false });
 await startService(services[role] as ServiceDefinition, { host, port, env: process.env });
-if (role === 'caller') await loop(async () => check(await call()));
+if (role === 'caller') await runClosedCallLoop(async () => checkEchoResponse(await call()));
 console.log(`ready ${port}`);

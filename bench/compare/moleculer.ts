@@ -1,16 +1,16 @@
-import { check, loop } from '../calls/loop.ts';
-import { peer } from '../calls/peers.ts';
-import { Message, readPlace } from './work.ts';
+import { checkEchoResponse, runClosedCallLoop } from '../calls/loop.ts';
+import { loadPeerLibrary } from '../calls/peers.ts';
+import { EchoMessage, readProcessRoleAndPorts } from './work.ts';
 
 interface Context {
   readonly params: unknown;
   call(action: string, params: unknown): Promise<unknown>;
 }
 
-const { role, index, port, ports } = readPlace();
+const { role, index, port, ports } = readProcessRoleAndPorts();
 const transportPorts = ports.with(3, ports[4] ?? 0);
 const urls = transportPorts.slice(0, Math.min(index, 3)).map((each, at) => `127.0.0.1:${each}/node-${at}`);
-const broker = new (peer('moleculer').ServiceBroker)({
+const broker = new (loadPeerLibrary('moleculer').ServiceBroker)({
   nodeID: role === 'caller' ? `caller-${process.pid}` : `node-${index}`,
   logger: false,
   transporter: { type: 'TCP', options: { udpDiscovery: false, port: transportPorts[index], urls } },
@@ -21,19 +21,20 @@ const broker = new (peer('moleculer').ServiceBroker)({
     circuitBreaker: { enabled: true },
   }),
 });
-const back = ({ params }: Context): Message => Message.parse(Message.parse(params));
-const front = async (context: Context): Promise<Message> =>
-  Message.parse(await context.call('back.echo', Message.parse(context.params)));
+const back = ({ params }: Context): EchoMessage => EchoMessage.parse(EchoMessage.parse(params));
+const front = async (context: Context): Promise<EchoMessage> =>
+  EchoMessage.parse(await context.call('back.echo', EchoMessage.parse(context.params)));
 if (role === 'gateway') {
   const routes = [{ path: '/front', aliases: { 'GET /echo': 'front.echo' }, logging: false }];
   broker.createService({
     name: 'api',
-    mixins: [peer('moleculer-web')],
+    mixins: [loadPeerLibrary('moleculer-web')],
     settings: { ip: '127.0.0.1', port, routes },
   });
 } else if (role !== 'caller')
   broker.createService({ name: role, actions: { echo: role === 'back' ? back : front } });
 await broker.start();
 if (role !== 'back') await broker.waitForServices(role === 'gateway' ? 'front' : 'back', 20_000, 50);
-if (role === 'caller') await loop(async () => check(await broker.call('back.echo', { echo: 'hello' })));
+if (role === 'caller')
+  await runClosedCallLoop(async () => checkEchoResponse(await broker.call('back.echo', { echo: 'hello' })));
 console.log(`ready ${port}`);

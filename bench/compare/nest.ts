@@ -1,13 +1,13 @@
-import { check, loop } from '../calls/loop.ts';
-import { peer } from '../calls/peers.ts';
-import { Message, readPlace } from './work.ts';
+import { checkEchoResponse, runClosedCallLoop } from '../calls/loop.ts';
+import { loadPeerLibrary } from '../calls/peers.ts';
+import { EchoMessage, readProcessRoleAndPorts } from './work.ts';
 
-peer('reflect-metadata');
-const { Controller, Get, Module, Query } = peer('@nestjs/common');
-const { NestFactory } = peer('@nestjs/core');
-const { ClientProxyFactory, MessagePattern, Transport } = peer('@nestjs/microservices');
-const { defer, firstValueFrom, retry, timeout } = peer('rxjs');
-const { role, port, ports } = readPlace();
+loadPeerLibrary('reflect-metadata');
+const { Controller, Get, Module, Query } = loadPeerLibrary('@nestjs/common');
+const { NestFactory } = loadPeerLibrary('@nestjs/core');
+const { ClientProxyFactory, MessagePattern, Transport } = loadPeerLibrary('@nestjs/microservices');
+const { defer, firstValueFrom, retry, timeout } = loadPeerLibrary('rxjs');
+const { role, port, ports } = readProcessRoleAndPorts();
 const tcp = (at: number): object => ({
   transport: Transport.TCP,
   options: { host: '127.0.0.1', port: at },
@@ -27,13 +27,14 @@ function clientOf(targets: readonly number[]): (message: unknown) => Promise<unk
 }
 
 const call = clientOf(role === 'gateway' ? ports.slice(2, 3) : ports.slice(0, role === 'caller' ? 1 : 2));
-if (role === 'caller') await loop(async () => check(await call({ echo: 'hello' })));
+if (role === 'caller')
+  await runClosedCallLoop(async () => checkEchoResponse(await call({ echo: 'hello' })));
 
 class Echo {
   async echo(input: unknown): Promise<unknown> {
     if (role === 'gateway') return call(input);
-    const message = Message.parse(input);
-    return Message.parse(role === 'back' ? message : await call(message));
+    const message = EchoMessage.parse(input);
+    return EchoMessage.parse(role === 'back' ? message : await call(message));
   }
 }
 class App {}
@@ -44,7 +45,7 @@ if (role === 'gateway') Query()(Echo.prototype, 'echo', 0);
 Controller()(Echo);
 Module({ controllers: [Echo] })(App);
 if (role === 'gateway') {
-  const adapter = new (peer('@nestjs/platform-fastify').FastifyAdapter)();
+  const adapter = new (loadPeerLibrary('@nestjs/platform-fastify').FastifyAdapter)();
   await (await NestFactory.create(App, adapter, { logger: false })).listen(port, '127.0.0.1');
 } else await (await NestFactory.createMicroservice(App, { ...tcp(port), logger: false })).listen();
 console.log(`ready ${port}`);

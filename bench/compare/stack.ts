@@ -1,17 +1,17 @@
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { ServiceProcess } from 'holdfast/service/testing';
-import { type Child, cpuUsOf, memoryMibOf, startChild } from '../measure/child.ts';
+import { cpuUsOf, type MeasuredProcess, memoryMibOf, startMeasuredProcess } from '../measure/child.ts';
 import { freePorts } from '../measure/ports.ts';
-import { roles } from './work.ts';
+import { benchProcessRoles } from './work.ts';
 
-export const stacks = ['holdfast', 'moleculer', 'nest'];
+export const comparedFrameworks = ['holdfast', 'moleculer', 'nest'];
 
 /** The processes of one candidate. */
-export class Stack {
-  readonly children: Child[] = [];
+export class FrameworkProcesses {
+  readonly children: MeasuredProcess[] = [];
   /** The registry, and a receiver of telemetry. Their CPU time counts too. */
-  readonly #platform: Child[] = [];
+  readonly #platform: MeasuredProcess[] = [];
   readonly #name: string;
   readonly #ports: readonly number[];
   env: Record<string, string> = {};
@@ -22,8 +22,8 @@ export class Stack {
   }
 
   /** Starts the first `count` of `roles`. */
-  static async start(name: string, count: number): Promise<Stack> {
-    const stack = new Stack(name, await freePorts(roles.length + 3));
+  static async start(name: string, count: number): Promise<FrameworkProcesses> {
+    const stack = new FrameworkProcesses(name, await freePorts(benchProcessRoles.length + 3));
     try {
       await stack.#start(count);
       return stack;
@@ -58,7 +58,7 @@ export class Stack {
     if (isOurs) {
       this.env = { CLUSTER_KEY: 'the-key-of-the-benchmark', HOLDFAST_FAULTS: 'off', LOG_LEVEL: 'warn' };
       const registry = await this.#server('registry', 6, {});
-      const sink = await startChild(path.join(import.meta.dirname, '../telemetry/sink.ts'));
+      const sink = await startMeasuredProcess(path.join(import.meta.dirname, '../telemetry/sink.ts'));
       this.#platform.push(registry, sink);
       this.env.HOLDFAST_REGISTRY = `http://127.0.0.1:${registry.port}`;
       this.env.OTEL_EXPORTER_OTLP_ENDPOINT = `http://127.0.0.1:${sink.port}`;
@@ -67,19 +67,19 @@ export class Stack {
     const routes = [
       { prefix: '/front', service: 'front', rateLimit: { perS: 1_000_000, burst: 1_000_000 } },
     ];
-    for (const [index, role] of roles.slice(0, count).entries()) {
+    for (const [index, role] of benchProcessRoles.slice(0, count).entries()) {
       const [file, ...args] = this.command(role, index);
       this.children.push(
         await (isOurs && role === 'gateway'
           ? this.#server(role, index, { HOLDFAST_ROUTES: JSON.stringify(routes) })
-          : startChild(file, args, this.env)),
+          : startMeasuredProcess(file, args, this.env)),
       );
     }
     // Moleculer's gossip takes a round to spread.
     await setTimeout(this.#name === 'moleculer' && count > 1 ? 3_000 : 300);
   }
 
-  async #server(name: string, index: number, more: Record<string, string>): Promise<Child> {
+  async #server(name: string, index: number, more: Record<string, string>): Promise<MeasuredProcess> {
     const port = this.#ports[index] ?? 0;
     const env = { ...this.env, ...more, LOG_LEVEL: 'info', PORT: String(port), HOLDFAST_DATA: ':memory:' };
     const server = await new ServiceProcess(`src/servers/${name}/main.ts`, { env }).start();

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { must } from 'holdfast/std';
 import type { Browser, Page } from 'playwright-core';
-import { report, target } from '../measure/report.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
 
@@ -94,8 +94,12 @@ function write(all: readonly Run[]): void {
     `| ${text} | ${median(all.map((run) => run[name])).toFixed(0)} | ${most(name)} ` +
     `| ${all[0]?.[name].toFixed(0)} |`;
   const below = (text: string, name: keyof Run, bound: number, unit: string): string =>
-    target(`${text} below ${bound} ${unit}`, most(name) < bound, `${most(name)} ${unit} at most`);
-  report('console', [
+    formatBenchmarkTarget(
+      `${text} below ${bound} ${unit}`,
+      most(name) < bound,
+      `${most(name)} ${unit} at most`,
+    );
+  writeBenchmarkReport('console', [
     {
       title: 'In a browser',
       lines: [

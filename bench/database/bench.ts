@@ -4,8 +4,13 @@ import { nodeHost } from 'holdfast/host/node';
 import { Meter } from 'holdfast/telemetry';
 import { type IsolationLevel, Kysely, PostgresDialect } from 'kysely';
 import pg from 'pg';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Row, type Sample, summaryRows } from '../measure/rounds.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import {
+  runBenchmarkRounds,
+  summaryRows,
+  type ThroughputSample,
+  type ThroughputSummaryRow,
+} from '../measure/rounds.ts';
 
 interface Tables {
   accounts: { id: number; name: string; balance: number };
@@ -67,10 +72,10 @@ export async function benchDatabase(): Promise<void> {
       holdfast: write(db),
       'holdfast, read committed': write(db, 'read committed'),
     });
-    report('database', [
-      { title: 'Point read on the primary', lines: table(reads, bareName) },
-      { title: 'Small write transaction', lines: table(writes, bareName) },
-      { title: 'Point read on replicas', lines: table(replicaReads, bareName) },
+    writeBenchmarkReport('database', [
+      { title: 'Point read on the primary', lines: formatThroughputTable(reads, bareName) },
+      { title: 'Small write transaction', lines: formatThroughputTable(writes, bareName) },
+      { title: 'Point read on replicas', lines: formatThroughputTable(replicaReads, bareName) },
       {
         title: 'Targets',
         lines: [costTarget('a point read', reads), costTarget('a write transaction', writes)],
@@ -92,24 +97,24 @@ const method = [
   'replica with no guarantee of freshness, and nothing writes meanwhile.',
 ];
 
-function costTarget(what: string, measured: readonly Row[]): string {
+function costTarget(what: string, measured: readonly ThroughputSummaryRow[]): string {
   const { ratio = Number.NaN, cpuRatio = Number.NaN } =
     measured.find(({ name }) => name === 'holdfast') ?? {};
   const text = `time ${(1 / ratio).toFixed(2)}, client CPU ${cpuRatio.toFixed(2)}`;
-  return target(
+  return formatBenchmarkTarget(
     `${what} costs at most ${costMax} times ${bareName}`,
     Math.max(1 / ratio, cpuRatio) <= costMax,
     text,
   );
 }
 
-async function compare(candidates: Readonly<Record<string, Operation>>): Promise<Row[]> {
+async function compare(candidates: Readonly<Record<string, Operation>>): Promise<ThroughputSummaryRow[]> {
   for (const operation of Object.values(candidates)) await measure(operation);
-  const run = (name: string): Promise<Sample> => measure(candidates[name] as Operation);
-  return summaryRows(await inRounds(Object.keys(candidates), rounds, run), bareName);
+  const run = (name: string): Promise<ThroughputSample> => measure(candidates[name] as Operation);
+  return summaryRows(await runBenchmarkRounds(Object.keys(candidates), rounds, run), bareName);
 }
 
-async function measure(operation: Operation): Promise<Sample> {
+async function measure(operation: Operation): Promise<ThroughputSample> {
   const [startMs, cpuBefore] = [performance.now(), process.cpuUsage()];
   let done = 0;
   const client = async (_: unknown, index: number): Promise<void> => {

@@ -5,14 +5,14 @@ import pg from 'pg';
 import { z } from 'zod';
 import {
   Article,
+  ArticleDraft,
+  ArticleKey,
+  ArticlePage,
+  type ArticleTables,
   addArticle,
-  Draft,
-  Key,
-  migrations,
-  Page,
+  articleMigrations,
   readArticle,
   readPage,
-  type Tables,
 } from './work.ts';
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
@@ -30,8 +30,8 @@ async function connect(): Promise<PostgresPoolClient> {
 }
 
 const dialect = new PostgresDialect({ pool: { connect, end: () => pool.end(), options: pool.options } });
-const db = new Kysely<Tables>({ dialect });
-for (const statement of migrations) await sql.raw(statement).execute(db);
+const db = new Kysely<ArticleTables>({ dialect });
+for (const statement of articleMigrations) await sql.raw(statement).execute(db);
 
 /** With a response schema, Fastify compiles a serializer. */
 const returning = (schema: z.ZodType): RouteShorthandOptions => ({
@@ -40,13 +40,13 @@ const returning = (schema: z.ZodType): RouteShorthandOptions => ({
 
 const app = Fastify();
 app.get('/articles/:id', returning(Article), async ({ params }) =>
-  Article.parse(await readArticle(db, Key.parse(params).id)),
+  Article.parse(await readArticle(db, ArticleKey.parse(params).id)),
 );
-app.get('/pages/:id', returning(Page), async ({ params }) =>
-  Page.parse(await readPage(db, Key.parse(params).id)),
+app.get('/pages/:id', returning(ArticlePage), async ({ params }) =>
+  ArticlePage.parse(await readPage(db, ArticleKey.parse(params).id)),
 );
 app.post('/articles', returning(Article), async ({ body }) => {
-  const draft = Draft.parse(body);
+  const draft = ArticleDraft.parse(body);
   return Article.parse(await db.transaction().execute((tx) => addArticle(tx, draft)));
 });
 await app.listen({ port: 0, host: '127.0.0.1' });

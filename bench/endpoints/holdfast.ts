@@ -3,24 +3,24 @@ import { nodeHost } from 'holdfast/host/node';
 import { startService } from 'holdfast/service';
 import {
   Article,
+  ArticleDraft,
+  ArticleKey,
+  ArticlePage,
+  type ArticleTables,
   addArticle,
-  Draft,
-  Key,
-  migrations,
-  Page,
+  articleMigrations,
   readArticle,
   readPage,
-  type Tables,
 } from './work.ts';
 
 const Articles = defineApi('articles', {
-  read: { http: 'GET /articles/:id', input: Key, output: Article },
-  page: { http: 'GET /pages/:id', input: Key, output: Page },
-  add: { http: 'POST /articles', input: Draft, output: Article },
+  read: { http: 'GET /articles/:id', input: ArticleKey, output: Article },
+  page: { http: 'GET /pages/:id', input: ArticleKey, output: ArticlePage },
+  add: { http: 'POST /articles', input: ArticleDraft, output: Article },
 });
 
 const service = implement(Articles, {
-  database: { migrations: migrations as Migrations<Tables> },
+  database: { migrations: articleMigrations as Migrations<ArticleTables> },
   handlers: {
     read: ({ id }, { database }) => readArticle(database, id),
     page: ({ id }, { database }) => readPage(database, id),

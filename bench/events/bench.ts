@@ -1,9 +1,15 @@
 import { setTimeout } from 'node:timers/promises';
 import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, median, type Row, type Sample, summaryRows } from '../measure/rounds.ts';
-import { candidates, sharedTransactionCandidate } from './candidates.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import {
+  median,
+  runBenchmarkRounds,
+  summaryRows,
+  type ThroughputSample,
+  type ThroughputSummaryRow,
+} from '../measure/rounds.ts';
+import { eventBusCandidates, sharedTransactionCandidate } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
@@ -22,10 +28,10 @@ export async function benchEvents(): Promise<void> {
   const targets = [];
   for (const size of [1, 100]) {
     const measured = summaryRows(
-      await inRounds(Object.keys(candidates), rounds, (name) => measure(name, size)),
+      await runBenchmarkRounds(Object.keys(eventBusCandidates), rounds, (name) => measure(name, size)),
       'pg-boss',
     );
-    const atHalf = new Map<Row, Latency>();
+    const atHalf = new Map<ThroughputSummaryRow, Latency>();
     for (const row of measured) atHalf.set(row, await latencyOf(row, size));
     const latencies = [...atHalf].map(
       ([{ name }, { p50Ms, p99Ms }]) =>
@@ -35,7 +41,7 @@ export async function benchEvents(): Promise<void> {
     sections.push({
       title,
       lines: [
-        ...table(measured, 'pg-boss').map((line) => line.replaceAll('request', 'event')),
+        ...formatThroughputTable(measured, 'pg-boss').map((line) => line.replaceAll('request', 'event')),
         '',
         ...latencies,
       ],
@@ -51,12 +57,20 @@ export async function benchEvents(): Promise<void> {
         'their row',
       )[1].p50Ms;
     targets.push(
-      target(`median at half load at most 1.5 times pg-boss's, ${title}`, ofPeer <= 1.5, ofPeer.toFixed(2)),
-      target(`3 times the events/s of pg-boss, ${title}`, ratio >= 3, ratio.toFixed(2)),
-      target(`p99 under 50 ms at half load, ${title}`, p99Ms < 50, `${p99Ms.toFixed(1)} ms`),
+      formatBenchmarkTarget(
+        `median at half load at most 1.5 times pg-boss's, ${title}`,
+        ofPeer <= 1.5,
+        ofPeer.toFixed(2),
+      ),
+      formatBenchmarkTarget(`3 times the events/s of pg-boss, ${title}`, ratio >= 3, ratio.toFixed(2)),
+      formatBenchmarkTarget(`p99 under 50 ms at half load, ${title}`, p99Ms < 50, `${p99Ms.toFixed(1)} ms`),
     );
   }
-  report('events', [...sections, { title: 'Targets', lines: targets }, { title: 'Method', lines: method }]);
+  writeBenchmarkReport('events', [
+    ...sections,
+    { title: 'Targets', lines: targets },
+    { title: 'Method', lines: method },
+  ]);
 }
 
 const method = [
@@ -69,7 +83,7 @@ const method = [
   'handler runs outside a transaction. Latency counts from when an event was due to be published.',
 ];
 
-async function latencyOf({ name, perS }: Row, size: number): Promise<Latency> {
+async function latencyOf({ name, perS }: ThroughputSummaryRow, size: number): Promise<Latency> {
   const all: Latency[] = [];
   while (all.length < rounds) all.push(await measure(name, size, perS / 2));
   return { p50Ms: median(all.map(({ p50Ms }) => p50Ms)), p99Ms: median(all.map(({ p99Ms }) => p99Ms)) };
@@ -80,11 +94,11 @@ async function measure(
   name: string,
   size: number,
   perS = Number.POSITIVE_INFINITY,
-): Promise<Sample & Latency> {
+): Promise<ThroughputSample & Latency> {
   const dueMs: number[] = [];
   const latenciesMs = new Map<number, number>();
   const candidate = await must(
-    candidates[name],
+    eventBusCandidates[name],
     name,
   )(({ n }) => {
     latenciesMs.set(n, performance.now() - must(dueMs[n], 'a published event'));

@@ -4,34 +4,37 @@ import { defineEvent, withEvents } from 'holdfast/events';
 import { defineService } from 'holdfast/service';
 import pg from 'pg';
 import { z } from 'zod';
-import { peer } from '../calls/peers.ts';
+import { loadPeerLibrary } from '../calls/peers.ts';
 
-const Payload = z.object({ n: z.int(), item: z.string() });
-export type Payload = z.infer<typeof Payload>;
+const BenchEventPayload = z.object({ n: z.int(), item: z.string() });
+export type BenchEventPayload = z.infer<typeof BenchEventPayload>;
 
-export interface Candidate {
+export interface EventBusCandidate {
   /** Publishes in one transaction, and resolves when it has committed. */
-  publish(payloads: readonly Payload[]): Promise<unknown>;
+  publish(payloads: readonly BenchEventPayload[]): Promise<unknown>;
   stop(): Promise<void>;
 }
 
 export const sharedTransactionCandidate = 'holdfast, shareTransaction';
 
 /** Each candidate gets an empty database, and calls `handle` for every event that it delivers. */
-export const candidates: Readonly<
-  Record<string, (handle: (payload: Payload) => void) => Promise<Candidate>>
+export const eventBusCandidates: Readonly<
+  Record<string, (handle: (payload: BenchEventPayload) => void) => Promise<EventBusCandidate>>
 > = {
   holdfast: (handle) => holdfast(handle, false),
   [sharedTransactionCandidate]: (handle) => holdfast(handle, true),
 
   async 'pg-boss'(handle) {
     const { place, remove } = await newPostgres();
-    const boss = new (peer('pg-boss').PgBoss)({ connectionString: place.url, useListenNotify: true });
+    const boss = new (loadPeerLibrary('pg-boss').PgBoss)({
+      connectionString: place.url,
+      useListenNotify: true,
+    });
     boss.on('error', (error: unknown) => console.error(error));
     await boss.start();
     await boss.createQueue('sold', { notify: true });
     const options = { batchSize: 500, pollingIntervalSeconds: 0.5, burstWhenBatchFull: true };
-    await boss.work('sold', options, async (jobs: readonly { data: Payload }[]) => {
+    await boss.work('sold', options, async (jobs: readonly { data: BenchEventPayload }[]) => {
       for (const { data } of jobs) handle(data);
     });
     const pool = new pg.Pool({ connectionString: place.url, max: 10 }).on('error', () => {});
@@ -58,8 +61,11 @@ export const candidates: Readonly<
   },
 };
 
-async function holdfast(handle: (payload: Payload) => void, shareTransaction: boolean): Promise<Candidate> {
-  const Sold = defineEvent('till.sold', Payload, ({ n }) => n % 1_000);
+async function holdfast(
+  handle: (payload: BenchEventPayload) => void,
+  shareTransaction: boolean,
+): Promise<EventBusCandidate> {
+  const Sold = defineEvent('till.sold', BenchEventPayload, ({ n }) => n % 1_000);
   const place = await newPostgres();
   const services = [
     withEvents(defineService({ name: 'till' }), { publishes: [Sold] }),

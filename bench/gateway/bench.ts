@@ -1,28 +1,33 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Child } from '../measure/child.ts';
+import type { MeasuredProcess } from '../measure/child.ts';
 import { freePorts } from '../measure/ports.ts';
 import { requireProgram, startNginxWith, wrk } from '../measure/programs.ts';
-import { inOrderOf, inRounds, median, type Sample } from '../measure/rounds.ts';
-import { PacedLoad, type PacedResult } from './paced.ts';
-import { proxies } from './proxies/index.ts';
-import { type AddedLatency, protectedGatewayName, write } from './results.ts';
+import {
+  median,
+  rotateCandidatesForRound,
+  runBenchmarkRounds,
+  type ThroughputSample,
+} from '../measure/rounds.ts';
+import { FixedRateLoad, type FixedRateLoadResult } from './paced.ts';
+import { proxyStartersByName } from './proxies/index.ts';
+import { type AddedLatency, protectedGatewayName, writeGatewayReport } from './results.ts';
 import {
   connectionCounts,
-  loadShare,
-  pacedConnections,
-  pacedMeasuredMs,
-  pacedRounds,
-  pacedWarmupMs,
+  fixedRateConnectionCount,
+  fixedRateMeasurementMs,
+  fixedRateRoundCount,
+  fixedRateWarmupMs,
+  gatewayMeasurementSeconds,
+  gatewayRoundCount,
+  latencyLoadFraction,
   responseSizes,
-  rounds,
-  seconds,
   warmupSeconds,
 } from './settings.ts';
 import { createUser, type User } from './user.ts';
 
-type Proxies = Readonly<Record<string, Child>>;
+type Proxies = Readonly<Record<string, MeasuredProcess>>;
 
 /** Measures the cost of a request through the gateway and through other proxies, with the same upstream. */
 export async function benchGateway(): Promise<void> {
@@ -30,31 +35,35 @@ export async function benchGateway(): Promise<void> {
   requireProgram('nginx', 'nginx-light');
   requireProgram('haproxy', 'haproxy');
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-gateway-'));
-  const paced = PacedLoad.compile(folder);
+  const paced = FixedRateLoad.compile(folder);
   const user = await createUser();
   const upstream = await startUpstream(user.publicKeys);
-  const running: Record<string, Child> = {};
+  const running: Record<string, MeasuredProcess> = {};
   try {
-    for (const [name, start] of Object.entries(proxies)) {
+    for (const [name, start] of Object.entries(proxyStartersByName)) {
       running[name] = await start(`127.0.0.1:${upstream.port}`);
     }
     // Warm up the JIT.
     for (const proxy of Object.values(running)) {
       load(proxy, user, { path: responseSizes[0].path, connections: 32, seconds: warmupSeconds });
     }
-    const tables = new Map<string, ReadonlyMap<string, readonly Sample[]>>();
+    const tables = new Map<string, ReadonlyMap<string, readonly ThroughputSample[]>>();
     for (const answer of responseSizes) {
       for (const connections of connectionCounts) {
         const title = `${answer.name} responses, ${connections} connections`;
         console.log(title);
-        const samples = await inRounds(Object.keys(running), rounds, async (name) =>
-          load(running[name] as Child, user, { path: answer.path, connections, seconds }),
+        const samples = await runBenchmarkRounds(Object.keys(running), gatewayRoundCount, async (name) =>
+          load(running[name] as MeasuredProcess, user, {
+            path: answer.path,
+            connections,
+            seconds: gatewayMeasurementSeconds,
+          }),
         );
         tables.set(title, samples);
       }
     }
     const [small] = tables.values();
-    write(
+    writeGatewayReport(
       tables,
       await measureLatency({ paced, user, upstream }, running, small as NonNullable<typeof small>),
     );
@@ -65,7 +74,7 @@ export async function benchGateway(): Promise<void> {
 }
 
 /** Starts an upstream with a constant response: 40 bytes, or 64 KB under `/up/large`. */
-export async function startUpstream(publicKeys: string): Promise<Child> {
+export async function startUpstream(publicKeys: string): Promise<MeasuredProcess> {
   const [port = 0] = await freePorts(1);
   const small = JSON.stringify({ message: 'hello from the upstream' }).padEnd(40);
   return startNginxWith(
@@ -79,10 +88,10 @@ export async function startUpstream(publicKeys: string): Promise<Child> {
 }
 
 function load(
-  proxy: Child,
+  proxy: MeasuredProcess,
   { authorization }: User,
   { path, connections, seconds }: { path: string; connections: number; seconds: number },
-): Sample {
+): ThroughputSample {
   const before = proxy.cpuUs();
   const url = `http://127.0.0.1:${proxy.port}${path}`;
   const result = wrk(url, { connections, seconds, headers: [authorization] });
@@ -92,26 +101,26 @@ function load(
 
 /** Measures each proxy, then the upstream alone at the same rate. A slower proxy than ours gets less. */
 async function measureLatency(
-  { paced, user, upstream }: { paced: PacedLoad; user: User; upstream: Child },
+  { paced, user, upstream }: { paced: FixedRateLoad; user: User; upstream: MeasuredProcess },
   running: Proxies,
-  capacity: ReadonlyMap<string, readonly Sample[]>,
+  capacity: ReadonlyMap<string, readonly ThroughputSample[]>,
 ): Promise<AddedLatency[]> {
-  const seen = new Map<string, { through: PacedResult; direct: PacedResult }[]>();
+  const seen = new Map<string, { through: FixedRateLoadResult; direct: FixedRateLoadResult }[]>();
   const capacityOf = (name: string): number =>
     median((capacity.get(name) ?? []).map((sample) => sample.perS));
   const perSOf = (name: string): number =>
-    loadShare * Math.min(capacityOf(name), capacityOf(protectedGatewayName));
-  for (let round = 1; round <= pacedRounds; round++) {
-    for (const [name, proxy] of inOrderOf(round, Object.entries(running))) {
-      const run = ({ port }: Child): Promise<PacedResult> =>
+    latencyLoadFraction * Math.min(capacityOf(name), capacityOf(protectedGatewayName));
+  for (let round = 1; round <= fixedRateRoundCount; round++) {
+    for (const [name, proxy] of rotateCandidatesForRound(round, Object.entries(running))) {
+      const run = ({ port }: MeasuredProcess): Promise<FixedRateLoadResult> =>
         paced.run({
           port,
           path: responseSizes[0].path,
           header: user.authorization,
-          connections: pacedConnections,
+          connections: fixedRateConnectionCount,
           perS: perSOf(name),
-          warmupMs: pacedWarmupMs,
-          measuredMs: pacedMeasuredMs,
+          warmupMs: fixedRateWarmupMs,
+          measuredMs: fixedRateMeasurementMs,
         });
       const results = { through: await run(proxy), direct: await run(upstream) };
       seen.set(name, [...(seen.get(name) ?? []), results]);

@@ -1,13 +1,13 @@
-import { report, table, target } from '../measure/report.ts';
-import { type Sample, summaryRows } from '../measure/rounds.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { summaryRows, type ThroughputSample } from '../measure/rounds.ts';
 import {
   connectionCounts,
-  loadShare,
-  pacedConnections,
-  pacedMeasuredMs,
-  pacedRounds,
-  rounds,
-  seconds,
+  fixedRateConnectionCount,
+  fixedRateMeasurementMs,
+  fixedRateRoundCount,
+  gatewayMeasurementSeconds,
+  gatewayRoundCount,
+  latencyLoadFraction,
   warmupSeconds,
 } from './settings.ts';
 
@@ -19,21 +19,27 @@ export interface AddedLatency {
   readonly p99Us: number;
 }
 
-type Samples = ReadonlyMap<string, readonly Sample[]>;
+type Samples = ReadonlyMap<string, readonly ThroughputSample[]>;
 
 const plain = 'holdfast';
 export const protectedGatewayName = 'holdfast, protected';
 const cpuRatioMax = 1.7;
 
-export function write(tables: ReadonlyMap<string, Samples>, added: readonly AddedLatency[]): void {
+export function writeGatewayReport(
+  tables: ReadonlyMap<string, Samples>,
+  added: readonly AddedLatency[],
+): void {
   // The tables of small responses come first, one per connection count.
   const small = [...tables.values()].slice(0, connectionCounts.length);
-  report('gateway', [
+  writeBenchmarkReport('gateway', [
     ...[...tables].map(([title, samples]) => ({
       title,
-      lines: table(summaryRows(samples, 'nginx'), 'nginx'),
+      lines: formatThroughputTable(summaryRows(samples, 'nginx'), 'nginx'),
     })),
-    { title: `Added latency at ${loadShare * 100} % load, small responses`, lines: latencyTable(added) },
+    {
+      title: `Added latency at ${latencyLoadFraction * 100} % load, small responses`,
+      lines: latencyTable(added),
+    },
     {
       title: 'Targets',
       lines: [plain, protectedGatewayName].flatMap((name) => [
@@ -49,7 +55,7 @@ function cpuTarget(ours: string, small: readonly Samples[]): string {
   const ratios = small.map(
     (samples) => summaryRows(samples, 'nginx').find(({ name }) => name === ours)?.cpuRatio ?? Number.NaN,
   );
-  return target(
+  return formatBenchmarkTarget(
     `${ours}: CPU per small request at most ${cpuRatioMax}x nginx's`,
     ratios.every((ratio) => ratio <= cpuRatioMax),
     ratios.map((ratio, at) => `${ratio.toFixed(2)} at ${connectionCounts[at]} connections`).join(', '),
@@ -59,7 +65,7 @@ function cpuTarget(ours: string, small: readonly Samples[]): string {
 function p99Target(ours: string, added: readonly AddedLatency[]): string {
   const p99Us = (of: string): number => added.find(({ name }) => name === of)?.p99Us ?? Number.NaN;
   const peerUs = p99Us('HAProxy');
-  return target(
+  return formatBenchmarkTarget(
     `${ours}: added p99 at most twice that of HAProxy at the same rate`,
     p99Us(ours) <= 2 * peerUs,
     `${p99Us(ours).toFixed(0)} us against ${peerUs.toFixed(0)} us`,
@@ -81,7 +87,7 @@ const method = [
   '`npm run bench -- gateway`. Each proxy is one process with one worker, in front of the same nginx, which',
   'returns a constant 40 bytes or 64 KB. Load comes from wrk with one thread and keep-alive connections.',
   `After ${warmupSeconds} s of warm-up, each table takes`,
-  `${rounds} rounds of ${seconds} s per proxy, and each`,
+  `${gatewayRoundCount} rounds of ${gatewayMeasurementSeconds} s per proxy, and each`,
   'round starts with the next proxy. The tables show medians; ratios are taken within a round. CPU is the',
   "proxy's user and system time per request.",
   'Holdfast runs as in production, with logging on, and strips the path prefix; the others forward the path',
@@ -89,11 +95,11 @@ const method = [
   "limit, and signs the caller's identity for the service. All proxies receive the token; the others ignore",
   'it. nginx, HAProxy and http-proxy-3 keep upstream',
   'connections alive; @fastify/http-proxy has its defaults.',
-  `For latency, each proxy receives ${loadShare * 100} % of`,
+  `For latency, each proxy receives ${latencyLoadFraction * 100} % of`,
   `the protected route's throughput in the first table (or of its own, if that is lower), in an open loop`,
-  `with Poisson arrivals on ${pacedConnections} connections;`,
+  `with Poisson arrivals on ${fixedRateConnectionCount} connections;`,
   `the upstream then receives the same load directly.`,
   'This load comes from paced.c, because neither wrk nor h2load measures latency from the time at which a',
   'request was due. Added latency is the difference between the percentiles, as the median of',
-  `${pacedRounds} rounds of ${pacedMeasuredMs / 1_000} s.`,
+  `${fixedRateRoundCount} rounds of ${fixedRateMeasurementMs / 1_000} s.`,
 ];

@@ -5,13 +5,13 @@ export const responseSizes = [
 ] as const;
 
 /** `HOLDFAST_BENCH_ROUNDS=1` for a trial. */
-export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
+export const gatewayRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 export const warmupSeconds = 3;
-export const seconds = 1;
+export const gatewayMeasurementSeconds = 1;
 
 /** Latency is measured at this share of the protected route's maximum throughput. */
-export const loadShare = 0.7;
-export const pacedRounds = Math.min(rounds, 3);
-export const pacedConnections = 64;
-export const pacedWarmupMs = 300;
-export const pacedMeasuredMs = 1_500;
+export const latencyLoadFraction = 0.7;
+export const fixedRateRoundCount = Math.min(gatewayRoundCount, 3);
+export const fixedRateConnectionCount = 64;
+export const fixedRateWarmupMs = 300;
+export const fixedRateMeasurementMs = 1_500;

@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Child } from '../measure/child.ts';
+import type { MeasuredProcess } from '../measure/child.ts';
 import { requireProgram, wrk } from '../measure/programs.ts';
-import { report, table } from '../measure/report.ts';
-import { inRounds, type Sample, summaryRows } from '../measure/rounds.ts';
+import { formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
 import { startUpstream } from './bench.ts';
-import { startGateway, startNginxProxy, unprotected } from './proxies/index.ts';
-import { rounds, seconds, warmupSeconds } from './settings.ts';
+import { startGateway, startNginxProxy, unprotectedGatewayConfig } from './proxies/index.ts';
+import { gatewayMeasurementSeconds, gatewayRoundCount, warmupSeconds } from './settings.ts';
 
 const cli = path.join(import.meta.dirname, '../../src/cli/bin.mjs');
 const connections = 32;
@@ -28,9 +28,13 @@ export async function benchGatewayTls(): Promise<void> {
   const [cert, key] = [path.join(folder, 'gateway/tls.crt'), path.join(folder, 'gateway/tls.key')];
   const upstream = await startUpstream('{}');
   const address = `127.0.0.1:${upstream.port}`;
-  const running: Record<string, Child> = {};
-  const load = (name: string, { path, headers }: (typeof cases)[number], forS: number): Sample => {
-    const proxy = running[name] as Child;
+  const running: Record<string, MeasuredProcess> = {};
+  const load = (
+    name: string,
+    { path, headers }: (typeof cases)[number],
+    forS: number,
+  ): ThroughputSample => {
+    const proxy = running[name] as MeasuredProcess;
     const before = proxy.cpuUs();
     const url = `${name.endsWith(', TLS') ? 'https' : 'http'}://127.0.0.1:${proxy.port}${path}`;
     const { perS, requests, errors } = wrk(url, { connections, seconds: forS, headers });
@@ -41,19 +45,24 @@ export async function benchGatewayTls(): Promise<void> {
   try {
     running[reference] = await startNginxProxy(address, { cert, key });
     const variables = { GATEWAY_TLS_CERT: cert, GATEWAY_TLS_KEY: key };
-    running['holdfast, TLS'] = await startGateway(address, unprotected, variables);
-    running['holdfast, no TLS'] = await startGateway(address, unprotected);
+    running['holdfast, TLS'] = await startGateway(address, unprotectedGatewayConfig, variables);
+    running['holdfast, no TLS'] = await startGateway(address, unprotectedGatewayConfig);
     const names = Object.keys(running);
     const sections = [];
     for (const each of cases) {
       for (const name of names.slice(1)) load(name, each, warmupSeconds);
-      const samples = await inRounds(names, rounds, async (name) => load(name, each, seconds));
-      sections.push({ title: each.title, lines: table(summaryRows(samples, reference), reference) });
+      const samples = await runBenchmarkRounds(names, gatewayRoundCount, async (name) =>
+        load(name, each, gatewayMeasurementSeconds),
+      );
+      sections.push({
+        title: each.title,
+        lines: formatThroughputTable(summaryRows(samples, reference), reference),
+      });
     }
     const method =
       `One worker each, TLS 1.3, a P-256 certificate, plain HTTP to the upstream. wrk with ${connections} ` +
-      `connections, the median of ${rounds} rounds of ${seconds} s. wrk may resume TLS sessions.`;
-    report('gateway-tls', [...sections, { title: 'Method', lines: [method] }]);
+      `connections, the median of ${gatewayRoundCount} rounds of ${gatewayMeasurementSeconds} s. wrk may resume TLS sessions.`;
+    writeBenchmarkReport('gateway-tls', [...sections, { title: 'Method', lines: [method] }]);
   } finally {
     await Promise.all([upstream, ...Object.values(running)].map((child) => child.stop()));
     rmSync(folder, { recursive: true });

@@ -1,9 +1,9 @@
 import { decodeToken, type StoreResult } from 'holdfast/causal-store';
 import { assert, must, Prng } from 'holdfast/std';
-import type { Cluster } from './cluster.ts';
+import type { SimulatedStoreCluster } from './cluster.ts';
 
-export interface ClientsOptions {
-  readonly cluster: Cluster;
+export interface SimulatedStoreClientsOptions {
+  readonly cluster: SimulatedStoreCluster;
   readonly clients: number;
   readonly seed: number;
   /** The total request rate, regardless of the number of clients. */
@@ -26,7 +26,7 @@ interface Client {
 }
 
 /** The clients' observations. */
-export class Observations {
+export class StoreClientObservations {
   readonly tokenBytes: number[] = [];
   tokenEntriesMax = 0;
   reads = 0;
@@ -39,15 +39,15 @@ export class Observations {
  * Sends requests at a fixed total rate, each from a random client to a random running replica. The path
  * between clients and replicas takes no time, because it is not being measured.
  */
-export class Clients {
-  observations = new Observations();
-  readonly #options: ClientsOptions;
+export class SimulatedStoreClients {
+  observations = new StoreClientObservations();
+  readonly #options: SimulatedStoreClientsOptions;
   readonly #prng: Prng;
   readonly #clients: Client[];
   readonly #value: string;
   #isOver = false;
 
-  constructor(options: ClientsOptions) {
+  constructor(options: SimulatedStoreClientsOptions) {
     this.#options = options;
     this.#prng = new Prng(options.seed);
     this.#clients = Array.from({ length: options.clients }, () => ({

@@ -3,13 +3,13 @@ import type { Host } from 'holdfast/host';
 import { createSimulation, type Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { meteredNetwork } from './metered-network.ts';
-import { Traffic } from './traffic.ts';
+import { LinkTrafficTotals } from './traffic.ts';
 
 const port = 8090;
 /** The downtime of a crashed replica, short enough not to count as a partition. */
 const downMs = 100;
 
-export interface ClusterOptions {
+export interface SimulatedStoreClusterOptions {
   readonly replicas: number;
   readonly seed: number;
   /** Called with each record that a replica is about to apply, its own and others'. */
@@ -17,14 +17,14 @@ export interface ClusterOptions {
 }
 
 /** Replicas of the store on simulated hosts, with metered links. */
-export class Cluster {
+export class SimulatedStoreCluster {
   readonly simulation: Simulation;
-  readonly traffic = new Traffic();
-  readonly #options: ClusterOptions;
+  readonly traffic = new LinkTrafficTotals();
+  readonly #options: SimulatedStoreClusterOptions;
   readonly #names: readonly string[];
   readonly #stores: (CausalStore | undefined)[] = [];
 
-  constructor(options: ClusterOptions) {
+  constructor(options: SimulatedStoreClusterOptions) {
     this.#options = options;
     this.simulation = createSimulation({ seed: options.seed });
     this.#names = Array.from({ length: options.replicas }, (_, index) => `r${index + 1}`);

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { conclusions } from './conclusions.ts';
-import type { GrowthFigures, Sizes } from './figures.ts';
-import { axes, settingForAxis } from './settings.ts';
-import { purposes } from './traffic.ts';
+import { describeGrowthConclusions } from './conclusions.ts';
+import type { GrowthFigures, SizeStatistics } from './figures.ts';
+import { parameterSweeps, parametersForSweepValue } from './settings.ts';
+import { trafficCategories } from './traffic.ts';
 
-const sizes = (mean: number): Sizes => ({ mean, p50: mean, p99: 2 * mean, max: 3 * mean });
+const sizes = (mean: number): SizeStatistics => ({ mean, p50: mean, p99: 2 * mean, max: 3 * mean });
 const none = Object.fromEntries(
-  purposes.map((purpose) => [purpose, 0]),
+  trafficCategories.map((purpose) => [purpose, 0]),
 ) as unknown as GrowthFigures['perWrite'];
 
 /** Returns the metrics of a well-behaved store, in which costs grow only with the number of replicas. */
@@ -33,14 +33,14 @@ function figuresFor(setting: GrowthFigures['setting']): GrowthFigures {
 
 /** Returns the conclusions for those metrics after applying `change`. */
 function said(change: (figures: GrowthFigures) => Partial<GrowthFigures> = () => ({})): string {
-  const measured = axes.map((axis) => ({
+  const measured = parameterSweeps.map((axis) => ({
     axis,
     figures: axis.values.map((value) => {
-      const figures = figuresFor(settingForAxis(axis, value));
+      const figures = figuresFor(parametersForSweepValue(axis, value));
       return { ...figures, ...change(figures) };
     }),
   }));
-  return conclusions(measured).join(' ').replace(/\s+/g, ' ');
+  return describeGrowthConclusions(measured).join(' ').replace(/\s+/g, ' ');
 }
 
 it('the conclusions state the measured sizes and growth rates', () => {

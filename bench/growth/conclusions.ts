@@ -1,18 +1,18 @@
 import { causalStoreLimits as limits } from 'holdfast/causal-store';
 import type { GrowthFigures } from './figures.ts';
-import { paragraph } from './paragraph.ts';
-import type { MeasuredAxis } from './pictures.ts';
-import type { Axis } from './settings.ts';
+import { wrapParagraph } from './paragraph.ts';
+import type { ParameterSweepResults } from './pictures.ts';
+import type { ParameterSweep } from './settings.ts';
 
 /** Growth up to this factor counts as constant, as it does for the targets. */
 const stayedMax = 1.1;
 
 /** Describes the results in prose. Each statement is included only if the measurements support it. */
-export function conclusions(measured: readonly MeasuredAxis[]): string[] {
-  const on = (name: Axis['name']): readonly GrowthFigures[] =>
+export function describeGrowthConclusions(measured: readonly ParameterSweepResults[]): string[] {
+  const on = (name: ParameterSweep['name']): readonly GrowthFigures[] =>
     measured.find(({ axis }) => axis.name === name)?.figures ?? [];
   const texts = [ofReplicas(on('replicas')), ofClients(on('clients')), ofRestarts(on('restarts'))];
-  return texts.flatMap((text) => paragraph(text, '-'));
+  return texts.flatMap((text) => wrapParagraph(text, '-'));
 }
 
 function ofReplicas(figures: readonly GrowthFigures[]): string {

@@ -1,8 +1,8 @@
 import { percentile } from '../measure/percentile.ts';
-import type { GrowthMeasurement, Load, Setting } from './measurement.ts';
-import { type Amounts, type Purpose, purposes, totalOf } from './traffic.ts';
+import type { GrowthMeasurement, GrowthParameters, GrowthWorkload } from './measurement.ts';
+import { sumTraffic, type TrafficByCategory, type TrafficCategory, trafficCategories } from './traffic.ts';
 
-export interface Sizes {
+export interface SizeStatistics {
   readonly mean: number;
   readonly p50: number;
   readonly p99: number;
@@ -11,13 +11,13 @@ export interface Sizes {
 
 /** The aggregated results of one setting, over one run per seed. */
 export interface GrowthFigures {
-  readonly setting: Setting;
-  readonly tokens: Sizes;
-  readonly readersTokens: Sizes;
+  readonly setting: GrowthParameters;
+  readonly tokens: SizeStatistics;
+  readonly readersTokens: SizeStatistics;
   readonly entriesMax: number;
-  readonly perWrite: Amounts;
+  readonly perWrite: TrafficByCategory;
   readonly perWriteTotal: number;
-  readonly idlePerS: Amounts;
+  readonly idlePerS: TrafficByCategory;
   readonly idlePerSTotal: number;
   readonly origins: number;
   readonly claimPairs: number;
@@ -27,7 +27,11 @@ export interface GrowthFigures {
   readonly spread: number;
 }
 
-export function figuresOf(setting: Setting, runs: readonly GrowthMeasurement[], load: Load): GrowthFigures {
+export function aggregateGrowthRuns(
+  setting: GrowthParameters,
+  runs: readonly GrowthMeasurement[],
+  load: GrowthWorkload,
+): GrowthFigures {
   const sum = (of: (run: GrowthMeasurement) => number): number =>
     runs.reduce((all, run) => all + of(run), 0);
   const most = (of: (run: GrowthMeasurement) => number): number => Math.max(...runs.map(of));
@@ -35,16 +39,16 @@ export function figuresOf(setting: Setting, runs: readonly GrowthMeasurement[], 
   const idleS = (runs.length * load.idleMs) / 1_000;
   const perWrite = amounts((purpose) => sum(({ bytes }) => bytes[purpose]) / writes);
   const idlePerS = amounts((purpose) => sum(({ idleBytes }) => idleBytes[purpose]) / idleS);
-  const totals = runs.map((run) => totalOf(run.bytes) / run.writes);
+  const totals = runs.map((run) => sumTraffic(run.bytes) / run.writes);
   return {
     setting,
     tokens: sizesOf(runs.flatMap(({ tokens }) => tokens)),
     readersTokens: sizesOf(runs.flatMap(({ readersTokens }) => readersTokens)),
     entriesMax: most(({ entriesMax }) => entriesMax),
     perWrite,
-    perWriteTotal: totalOf(perWrite),
+    perWriteTotal: sumTraffic(perWrite),
     idlePerS,
-    idlePerSTotal: totalOf(idlePerS),
+    idlePerSTotal: sumTraffic(idlePerS),
     origins: most(({ origins }) => origins),
     claimPairs: most(({ claimPairs }) => claimPairs),
     writesPerS: writes / ((runs.length * load.measuredMs) / 1_000),
@@ -53,11 +57,13 @@ export function figuresOf(setting: Setting, runs: readonly GrowthMeasurement[], 
   };
 }
 
-function sizesOf(bytes: readonly number[]): Sizes {
+function sizesOf(bytes: readonly number[]): SizeStatistics {
   const mean = bytes.reduce((sum, each) => sum + each, 0) / bytes.length;
   return { mean, p50: percentile(bytes, 0.5), p99: percentile(bytes, 0.99), max: percentile(bytes, 1) };
 }
 
-function amounts(of: (purpose: Purpose) => number): Amounts {
-  return Object.fromEntries(purposes.map((purpose) => [purpose, of(purpose)])) as unknown as Amounts;
+function amounts(of: (purpose: TrafficCategory) => number): TrafficByCategory {
+  return Object.fromEntries(
+    trafficCategories.map((purpose) => [purpose, of(purpose)]),
+  ) as unknown as TrafficByCategory;
 }

@@ -1,9 +1,14 @@
 import type { StoreRecord } from 'holdfast/causal-store';
 import { describe, expect, it } from 'vitest';
-import { type GrowthMeasurement, type Load, measure, type Setting } from './measurement.ts';
-import { totalOf } from './traffic.ts';
+import {
+  type GrowthMeasurement,
+  type GrowthParameters,
+  type GrowthWorkload,
+  measureGrowthRun,
+} from './measurement.ts';
+import { sumTraffic } from './traffic.ts';
 
-const load: Load = {
+const load: GrowthWorkload = {
   requestsPerS: 100,
   writeShare: 0.4,
   keys: 50,
@@ -15,7 +20,7 @@ const load: Load = {
   idleMs: 12_000,
   readingMs: 1_000,
 };
-const setting: Setting = { replicas: 3, clients: 10, restarts: 0, copies: 1 };
+const setting: GrowthParameters = { replicas: 3, clients: 10, restarts: 0, copies: 1 };
 const seed = 11;
 
 interface Applied {
@@ -25,10 +30,10 @@ interface Applied {
 }
 
 /** An incarnation's opening comes first in its stream, which identifies the replica that owns each origin. */
-function measureAndWatch(of: Partial<Setting>): Applied {
+function measureAndWatch(of: Partial<GrowthParameters>): Applied {
   const own = new Map<string, number>();
   const applied = new Map<StoreRecord['kind'], number>();
-  const measured = measure({ ...setting, ...of }, load, seed, (replica, record) => {
+  const measured = measureGrowthRun({ ...setting, ...of }, load, seed, (replica, record) => {
     if (record.kind === 'opening' && !own.has(record.origin)) own.set(record.origin, replica);
     if (own.get(record.origin) === replica) return;
     applied.set(record.kind, (applied.get(record.kind) ?? 0) + 1);
@@ -65,7 +70,7 @@ describe('a small measurement', () => {
   });
 
   it('counts every byte that was written', () => {
-    expect(totalOf(measured.total.bytes)).toBeCloseTo(measured.total.written, 3);
+    expect(sumTraffic(measured.total.bytes)).toBeCloseTo(measured.total.written, 3);
     expect(measured.total.bytes.other).toBe(0);
   });
 
@@ -81,7 +86,7 @@ describe('a small measurement', () => {
 
   it('idle replicas send only heartbeats and anti-entropy messages', () => {
     const { heartbeats, antiEntropy } = measured.idleBytes;
-    expect(totalOf(measured.idleBytes)).toBe(heartbeats + antiEntropy);
+    expect(sumTraffic(measured.idleBytes)).toBe(heartbeats + antiEntropy);
     // A heartbeat has 12 bytes, and each of the six directions carries at most four per second.
     expect(heartbeats).toBeGreaterThan(12 * 6 * 3 * 12);
     expect(heartbeats).toBeLessThanOrEqual(12 * 6 * 4 * 13);
@@ -100,10 +105,10 @@ describe('a small measurement', () => {
 });
 
 it('gives the same results for the same seed and different ones for another', () => {
-  const short: Load = { ...load, warmupMs: 7_000, measuredMs: 1_000, idleMs: 1_000 };
-  const one = measure(setting, short, seed);
-  expect(measure(setting, short, seed)).toEqual(one);
-  expect(measure(setting, short, seed + 1).traceHash).not.toBe(one.traceHash);
+  const short: GrowthWorkload = { ...load, warmupMs: 7_000, measuredMs: 1_000, idleMs: 1_000 };
+  const one = measureGrowthRun(setting, short, seed);
+  expect(measureGrowthRun(setting, short, seed)).toEqual(one);
+  expect(measureGrowthRun(setting, short, seed + 1).traceHash).not.toBe(one.traceHash);
 });
 
 it('counts an incarnation for every restart and fails no request', () => {

@@ -1,9 +1,9 @@
-import { Clients, Observations } from './clients.ts';
-import { Cluster, type ClusterOptions } from './cluster.ts';
-import { type Amounts, difference } from './traffic.ts';
+import { SimulatedStoreClients, StoreClientObservations } from './clients.ts';
+import { SimulatedStoreCluster, type SimulatedStoreClusterOptions } from './cluster.ts';
+import { subtractTraffic, type TrafficByCategory } from './traffic.ts';
 
 /** The parameters that are varied. */
-export interface Setting {
+export interface GrowthParameters {
   readonly replicas: number;
   readonly clients: number;
   /** The number of replica restarts, in rotation, before the measurement. */
@@ -13,7 +13,7 @@ export interface Setting {
 }
 
 /** The parameters that are fixed. */
-export interface Load {
+export interface GrowthWorkload {
   readonly requestsPerS: number;
   /** The share of a writing client's requests that are writes. Every second client only reads. */
   readonly writeShare: number;
@@ -42,11 +42,15 @@ export interface GrowthMeasurement {
   readonly writes: number;
   readonly failures: number;
   /** Traffic on all links during the measurement. */
-  readonly bytes: Amounts;
-  readonly counts: Amounts;
-  readonly idleBytes: Amounts;
+  readonly bytes: TrafficByCategory;
+  readonly counts: TrafficByCategory;
+  readonly idleBytes: TrafficByCategory;
   /** Traffic on all links during the whole run, which is used to verify the counters. */
-  readonly total: { readonly bytes: Amounts; readonly counts: Amounts; readonly written: number };
+  readonly total: {
+    readonly bytes: TrafficByCategory;
+    readonly counts: TrafficByCategory;
+    readonly written: number;
+  };
   /** The incarnations in a replica's version vector, and the pairs of them in its claims. */
   readonly origins: number;
   readonly claimPairs: number;
@@ -54,35 +58,42 @@ export interface GrowthMeasurement {
 }
 
 /** One run: a cluster warms up under load, is measured, falls idle, and is read from. */
-export function measure(
-  setting: Setting,
-  load: Load,
+export function measureGrowthRun(
+  setting: GrowthParameters,
+  load: GrowthWorkload,
   seed: number,
-  onApplying?: ClusterOptions['onApplying'],
+  onApplying?: SimulatedStoreClusterOptions['onApplying'],
 ): GrowthMeasurement {
-  const cluster = new Cluster({ replicas: setting.replicas, seed, onApplying });
+  const cluster = new SimulatedStoreCluster({ replicas: setting.replicas, seed, onApplying });
   const { simulation, traffic } = cluster;
   cluster.untilEqual();
   const { clients: count, copies } = setting;
-  const clients = new Clients({ cluster, clients: count, seed, copies, ...load });
+  const clients = new SimulatedStoreClients({ cluster, clients: count, seed, copies, ...load });
   restartInTurn(cluster, clients, setting.restarts, load.warmupMs - load.settledMs);
   simulation.runFor(load.warmupMs);
 
-  const seen = new Observations();
+  const seen = new StoreClientObservations();
   clients.observations = seen;
   const [bytesBefore, countsBefore] = [traffic.bytes, traffic.counts];
   simulation.runFor(load.measuredMs);
-  const bytes = difference(traffic.bytes, bytesBefore);
-  const counts = difference(traffic.counts, countsBefore);
+  const bytes = subtractTraffic(traffic.bytes, bytesBefore);
+  const counts = subtractTraffic(traffic.counts, countsBefore);
   clients.stop();
 
   simulation.runFor(load.calmMs);
   const idleBefore = traffic.bytes;
   simulation.runFor(load.idleMs);
-  const idleBytes = difference(traffic.bytes, idleBefore);
+  const idleBytes = subtractTraffic(traffic.bytes, idleBefore);
   cluster.untilEqual();
 
-  const readers = new Clients({ cluster, clients: count, seed: seed + 1, copies, ...load, writeShare: 0 });
+  const readers = new SimulatedStoreClients({
+    cluster,
+    clients: count,
+    seed: seed + 1,
+    copies,
+    ...load,
+    writeShare: 0,
+  });
   simulation.runFor(load.readingMs);
   readers.stop();
   const { reads, writes, failures, tokenBytes: tokens } = seen;
@@ -104,7 +115,12 @@ export function measure(
   };
 }
 
-function restartInTurn(cluster: Cluster, clients: Clients, restarts: number, withinMs: number): void {
+function restartInTurn(
+  cluster: SimulatedStoreCluster,
+  clients: SimulatedStoreClients,
+  restarts: number,
+  withinMs: number,
+): void {
   for (let restart = 0; restart < restarts; restart++) {
     const replica = restart % cluster.size;
     cluster.simulation.after((restart * withinMs) / restarts, () => {

@@ -1,8 +1,8 @@
 import type { Accept, Address, Connection, ConnectionHandlers, Network } from 'holdfast/host';
-import { FrameMeter, type Traffic } from './traffic.ts';
+import { FrameMeter, type LinkTrafficTotals } from './traffic.ts';
 
 /** A network that counts what is written to its connections. */
-export function meteredNetwork(network: Network, traffic: Traffic): Network {
+export function meteredNetwork(network: Network, traffic: LinkTrafficTotals): Network {
   return {
     listen: (address: Address, accept: Accept, ready) =>
       network.listen(address, (connection) => accept(metered(connection, traffic)), ready),
@@ -11,7 +11,7 @@ export function meteredNetwork(network: Network, traffic: Traffic): Network {
   };
 }
 
-function metered(connection: Connection, traffic: Traffic): Connection {
+function metered(connection: Connection, traffic: LinkTrafficTotals): Connection {
   const meter = new FrameMeter(traffic);
   return {
     remote: connection.remote,

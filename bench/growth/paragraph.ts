@@ -1,7 +1,7 @@
 const columns = 106;
 
 /** Wraps text into lines of similar length. With a bullet, it formats a list item. */
-export function paragraph(text: string, bullet = ''): string[] {
+export function wrapParagraph(text: string, bullet = ''): string[] {
   const lines: string[] = [];
   const words = text.trim().split(/\s+/);
   let line = bullet === '' ? (words.shift() ?? '') : bullet;

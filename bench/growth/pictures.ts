@@ -1,16 +1,16 @@
 import type { ChartRow, LineChart } from 'holdfast/telemetry';
-import type { GrowthFigures, Sizes } from './figures.ts';
-import type { Axis } from './settings.ts';
+import type { GrowthFigures, SizeStatistics } from './figures.ts';
+import type { ParameterSweep } from './settings.ts';
 
 /** The results along one axis, in order. */
-export interface MeasuredAxis {
-  readonly axis: Axis;
+export interface ParameterSweepResults {
+  readonly axis: ParameterSweep;
   readonly figures: readonly GrowthFigures[];
 }
 
-export function tokenChart(measured: readonly MeasuredAxis[]): LineChart {
+export function tokenChart(measured: readonly ParameterSweepResults[]): LineChart {
   const sizes = (
-    of: (figures: GrowthFigures) => Sizes,
+    of: (figures: GrowthFigures) => SizeStatistics,
   ): Readonly<Record<string, (figures: GrowthFigures) => number>> => ({
     p50: (figures) => of(figures).p50,
     p99: (figures) => of(figures).p99,
@@ -38,7 +38,7 @@ export function tokenChart(measured: readonly MeasuredAxis[]): LineChart {
   };
 }
 
-export function bytesChart(measured: readonly MeasuredAxis[]): LineChart {
+export function linkTrafficChart(measured: readonly ParameterSweepResults[]): LineChart {
   return {
     title: 'Bytes that the links of all replicas carry',
     description:
@@ -63,7 +63,7 @@ export function bytesChart(measured: readonly MeasuredAxis[]): LineChart {
 function row(
   yLabel: string,
   hasOneScale: boolean,
-  measured: readonly MeasuredAxis[],
+  measured: readonly ParameterSweepResults[],
   series: Readonly<Record<string, (figures: GrowthFigures) => number>>,
 ): ChartRow {
   return {

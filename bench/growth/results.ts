@@ -1,13 +1,16 @@
-import { report, target } from '../measure/report.ts';
-import { conclusions } from './conclusions.ts';
-import type { GrowthFigures, Sizes } from './figures.ts';
-import { describeMethod } from './method.ts';
-import type { MeasuredAxis } from './pictures.ts';
-import type { Axis } from './settings.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { describeGrowthConclusions } from './conclusions.ts';
+import type { GrowthFigures, SizeStatistics } from './figures.ts';
+import { describeGrowthMethodology } from './method.ts';
+import type { ParameterSweepResults } from './pictures.ts';
+import type { ParameterSweep } from './settings.ts';
 
-export function writeResults(measured: readonly MeasuredAxis[], twoCopies: GrowthFigures): void {
-  report('growth', [
-    { title: 'What grows', lines: conclusions(measured) },
+export function writeGrowthReport(
+  measured: readonly ParameterSweepResults[],
+  twoCopies: GrowthFigures,
+): void {
+  writeBenchmarkReport('growth', [
+    { title: 'What grows', lines: describeGrowthConclusions(measured) },
     {
       title: 'Tokens',
       lines: ['![Size of tokens](growth-token.svg)', '', ...tokenTable(measured)],
@@ -18,12 +21,12 @@ export function writeResults(measured: readonly MeasuredAxis[], twoCopies: Growt
     },
     { title: 'Idle', lines: idleTable(measured) },
     { title: 'Targets', lines: targetLines(measured) },
-    { title: 'Method', lines: describeMethod(measured) },
+    { title: 'Method', lines: describeGrowthMethodology(measured) },
   ]);
 }
 
-function tokenTable(measured: readonly MeasuredAxis[]): string[] {
-  const sizes = ({ mean, p50, p99, max }: Sizes): string[] => [
+function tokenTable(measured: readonly ParameterSweepResults[]): string[] {
+  const sizes = ({ mean, p50, p99, max }: SizeStatistics): string[] => [
     mean.toFixed(1),
     `${p50}`,
     `${p99}`,
@@ -37,7 +40,7 @@ function tokenTable(measured: readonly MeasuredAxis[]): string[] {
   ]);
 }
 
-function bytesTable(measured: readonly MeasuredAxis[], twoCopies: GrowthFigures): string[] {
+function bytesTable(measured: readonly ParameterSweepResults[], twoCopies: GrowthFigures): string[] {
   const head = [
     'bytes/write',
     'for each other replica',
@@ -66,7 +69,7 @@ function bytesTable(measured: readonly MeasuredAxis[], twoCopies: GrowthFigures)
   ];
 }
 
-function idleTable(measured: readonly MeasuredAxis[]): string[] {
+function idleTable(measured: readonly ParameterSweepResults[]): string[] {
   const head = ['bytes/s', 'anti-entropy', 'heartbeats', 'entries of a vector', 'pairs of claims'];
   return tableOf(head, measured, ({ idlePerS, idlePerSTotal, origins, claimPairs }) =>
     [idlePerSTotal, idlePerS.antiEntropy, idlePerS.heartbeats, origins, claimPairs].map(number),
@@ -75,7 +78,7 @@ function idleTable(measured: readonly MeasuredAxis[]): string[] {
 
 function tableOf(
   head: readonly string[],
-  measured: readonly MeasuredAxis[],
+  measured: readonly ParameterSweepResults[],
   cells: (figures: GrowthFigures) => readonly string[],
 ): string[] {
   const lines = [`| | ${head.join(' | ')} |`, `|---|${'---:|'.repeat(head.length)}`];
@@ -87,7 +90,7 @@ function tableOf(
   return lines;
 }
 
-function nameOf({ values, label }: Axis, index: number): string {
+function nameOf({ values, label }: ParameterSweep, index: number): string {
   return `${number(values[index] ?? 0)} ${label}`;
 }
 
@@ -97,19 +100,27 @@ function number(value: number): string {
 }
 
 /** The design's targets for token size. They use means, since p99 and max saturate with three replicas. */
-function targetLines(measured: readonly MeasuredAxis[]): string[] {
+function targetLines(measured: readonly ParameterSweepResults[]): string[] {
   const most = Math.max(
     ...measured.flatMap(({ figures }) => figures.map((each) => each.entriesMax / each.setting.replicas)),
   );
-  const compared = (text: string, name: Axis['name'], of: (figures: GrowthFigures) => Sizes): string => {
+  const compared = (
+    text: string,
+    name: ParameterSweep['name'],
+    of: (figures: GrowthFigures) => SizeStatistics,
+  ): string => {
     const means =
       measured.find(({ axis }) => axis.name === name)?.figures.map((each) => of(each).mean) ?? [];
     const [first, last] = [means[0], means.at(-1)] as readonly [number, number];
     const shown = `on average ${first.toFixed(1)} and ${last.toFixed(1)} bytes`;
-    return target(`${text} no more than a tenth larger`, last <= first * 1.1, shown);
+    return formatBenchmarkTarget(`${text} no more than a tenth larger`, last <= first * 1.1, shown);
   };
   return [
-    target('a token has at most one entry for each replica', most <= 1, `at most ${most} for each`),
+    formatBenchmarkTarget(
+      'a token has at most one entry for each replica',
+      most <= 1,
+      `at most ${most} for each`,
+    ),
     compared('tokens with 10,000 clients instead of 10', 'clients', ({ tokens }) => tokens),
     compared('tokens after 100 restarts instead of none', 'restarts', ({ tokens }) => tokens),
     compared('those of clients that only read, likewise', 'restarts', (each) => each.readersTokens),

@@ -1,8 +1,8 @@
-import type { Load, Setting } from './measurement.ts';
+import type { GrowthParameters, GrowthWorkload } from './measurement.ts';
 
-export const seeds = [1, 2] as const;
+export const growthSeeds = [1, 2] as const;
 
-export const load: Load = {
+export const defaultGrowthWorkload: GrowthWorkload = {
   requestsPerS: 500,
   // Every other client writes: 100 writes a second in all.
   writeShare: 0.4,
@@ -16,29 +16,34 @@ export const load: Load = {
   readingMs: 30_000,
 };
 
-export const baseline: Setting = { replicas: 3, clients: 100, restarts: 0, copies: 1 };
+export const baselineGrowthParameters: GrowthParameters = {
+  replicas: 3,
+  clients: 100,
+  restarts: 0,
+  copies: 1,
+};
 
 /** Each axis varies one parameter and keeps the defaults for the others. */
-export const axes = [
+export const parameterSweeps = [
   { name: 'replicas', label: 'replicas', values: [3, 9, 27] },
   { name: 'clients', label: 'clients', values: [10, 100, 1_000, 10_000] },
   { name: 'restarts', label: 'restarts so far', values: [0, 10, 30, 100] },
 ] as const;
 
-export type Axis = (typeof axes)[number];
+export type ParameterSweep = (typeof parameterSweeps)[number];
 
 /** The average requests per client. With many clients the run takes longer to reach it. */
 export const requestsPerClient = 20;
 
-export function loadFor({ clients }: Setting): Load {
-  const leastMs = (clients * requestsPerClient * 1_000) / load.requestsPerS;
+export function growthWorkloadFor({ clients }: GrowthParameters): GrowthWorkload {
+  const leastMs = (clients * requestsPerClient * 1_000) / defaultGrowthWorkload.requestsPerS;
   return {
-    ...load,
-    warmupMs: Math.max(load.warmupMs, leastMs),
-    readingMs: Math.max(load.readingMs, leastMs),
+    ...defaultGrowthWorkload,
+    warmupMs: Math.max(defaultGrowthWorkload.warmupMs, leastMs),
+    readingMs: Math.max(defaultGrowthWorkload.readingMs, leastMs),
   };
 }
 
-export function settingForAxis(axis: Axis, value: number): Setting {
-  return { ...baseline, [axis.name]: value };
+export function parametersForSweepValue(axis: ParameterSweep, value: number): GrowthParameters {
+  return { ...baselineGrowthParameters, [axis.name]: value };
 }

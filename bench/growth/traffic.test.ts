@@ -1,6 +1,13 @@
 import { linkMagic } from 'holdfast/link';
 import { describe, expect, it } from 'vitest';
-import { type Amounts, difference, FrameMeter, purposes, Traffic, totalOf } from './traffic.ts';
+import {
+  FrameMeter,
+  LinkTrafficTotals,
+  subtractTraffic,
+  sumTraffic,
+  type TrafficByCategory,
+  trafficCategories,
+} from './traffic.ts';
 
 const heartbeat = frame(16, 0, []);
 const pull = frame(17, 3, [1, 0]);
@@ -12,14 +19,14 @@ function frame(type: number, kind: number, payload: readonly number[]): Uint8Arr
   return Uint8Array.from([0, 0, 0, payload.length, type, 0, 0, kind, 0, 0, 0, 0, ...payload]);
 }
 
-function metered(pieces: readonly Uint8Array[]): Traffic {
-  const traffic = new Traffic();
+function metered(pieces: readonly Uint8Array[]): LinkTrafficTotals {
+  const traffic = new LinkTrafficTotals();
   const meter = new FrameMeter(traffic);
   for (const piece of pieces) meter.push(piece);
   return traffic;
 }
 
-function present(amounts: Amounts): Partial<Amounts> {
+function present(amounts: TrafficByCategory): Partial<TrafficByCategory> {
   return Object.fromEntries(Object.entries(amounts).filter(([, amount]) => amount !== 0));
 }
 
@@ -60,7 +67,7 @@ describe('the bytes of a connection', () => {
       const { bytes, counts } = metered(pieces);
       expect(bytes).toEqual(metered([whole]).bytes);
       expect(counts).toEqual(metered([whole]).counts);
-      expect(totalOf(bytes)).toBe(whole.byteLength);
+      expect(sumTraffic(bytes)).toBe(whole.byteLength);
     }
   });
 
@@ -77,6 +84,6 @@ it('difference subtracts traffic for each purpose', () => {
   const traffic = metered([linkMagic, pull]);
   const before = traffic.bytes;
   traffic.add('acks', 5);
-  expect(present(difference(traffic.bytes, before))).toEqual({ acks: 5 });
-  expect(Object.keys(difference(before, before))).toEqual([...purposes]);
+  expect(present(subtractTraffic(traffic.bytes, before))).toEqual({ acks: 5 });
+  expect(Object.keys(subtractTraffic(before, before))).toEqual([...trafficCategories]);
 });

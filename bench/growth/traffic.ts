@@ -5,7 +5,7 @@ import { linkMagic } from 'holdfast/link';
  * message overhead. `antiEntropy` is the vectors of pulls, `acks` the durability acknowledgements,
  * `greetings` the handshakes of links and replicas, and `other` snapshots and anything else.
  */
-export const purposes = [
+export const trafficCategories = [
   'writes',
   'claims',
   'openings',
@@ -16,8 +16,8 @@ export const purposes = [
   'other',
 ] as const;
 
-export type Purpose = (typeof purposes)[number];
-export type Amounts = Readonly<Record<Purpose, number>>;
+export type TrafficCategory = (typeof trafficCategories)[number];
+export type TrafficByCategory = Readonly<Record<TrafficCategory, number>>;
 
 /**
  * The parts of the link and store wire formats that the meter needs. They are parsed independently on
@@ -26,7 +26,7 @@ export type Amounts = Readonly<Record<Purpose, number>>;
  */
 const headerBytes = 12;
 const frames = { hello: 1, refuse: 4, heartbeat: 16, message: 17 } as const;
-const messages: readonly (Purpose | 'records')[] = [
+const messages: readonly (TrafficCategory | 'records')[] = [
   'other',
   'greetings',
   'greetings',
@@ -35,7 +35,7 @@ const messages: readonly (Purpose | 'records')[] = [
   'acks',
   'greetings',
 ];
-const records: readonly Purpose[] = [
+const records: readonly TrafficCategory[] = [
   'other',
   'writes',
   'writes',
@@ -48,23 +48,23 @@ const records: readonly Purpose[] = [
 ];
 
 /** The bytes and item counts of all links together, by purpose. */
-export class Traffic {
+export class LinkTrafficTotals {
   readonly #bytes = zeros();
   readonly #counts = zeros();
   /** All bytes written, including incomplete frames. */
   written = 0;
 
   /** The bytes so far, by purpose. */
-  get bytes(): Amounts {
+  get bytes(): TrafficByCategory {
     return { ...this.#bytes };
   }
 
   /** The number of records, messages or frames, by purpose. */
-  get counts(): Amounts {
+  get counts(): TrafficByCategory {
     return { ...this.#counts };
   }
 
-  add(purpose: Purpose, bytes: number, count = 1): void {
+  add(purpose: TrafficCategory, bytes: number, count = 1): void {
     this.#bytes[purpose] += bytes;
     this.#counts[purpose] += count;
   }
@@ -72,11 +72,11 @@ export class Traffic {
 
 /** One direction of one connection, cut into frames. Every byte is counted once, with its whole frame. */
 export class FrameMeter {
-  readonly #traffic: Traffic;
+  readonly #traffic: LinkTrafficTotals;
   #rest: Uint8Array = new Uint8Array(0);
   #hasMagic = false;
 
-  constructor(traffic: Traffic) {
+  constructor(traffic: LinkTrafficTotals) {
     this.#traffic = traffic;
   }
 
@@ -115,7 +115,7 @@ export class FrameMeter {
   #records(payload: Uint8Array): void {
     let [, at] = varint(payload, 0);
     at++;
-    const found: { readonly purpose: Purpose; readonly bytes: number }[] = [];
+    const found: { readonly purpose: TrafficCategory; readonly bytes: number }[] = [];
     let overhead = headerBytes + at;
     while (at < payload.byteLength) {
       const [length, start] = varint(payload, at);
@@ -139,16 +139,19 @@ function varint(bytes: Uint8Array, start: number): readonly [value: number, end:
   }
 }
 
-export function difference(later: Amounts, earlier: Amounts): Amounts {
+export function subtractTraffic(later: TrafficByCategory, earlier: TrafficByCategory): TrafficByCategory {
   const result = zeros();
-  for (const purpose of purposes) result[purpose] = later[purpose] - earlier[purpose];
+  for (const purpose of trafficCategories) result[purpose] = later[purpose] - earlier[purpose];
   return result;
 }
 
-export function totalOf(amounts: Amounts): number {
-  return purposes.reduce((sum, purpose) => sum + amounts[purpose], 0);
+export function sumTraffic(amounts: TrafficByCategory): number {
+  return trafficCategories.reduce((sum, purpose) => sum + amounts[purpose], 0);
 }
 
-function zeros(): Record<Purpose, number> {
-  return Object.fromEntries(purposes.map((purpose) => [purpose, 0])) as Record<Purpose, number>;
+function zeros(): Record<TrafficCategory, number> {
+  return Object.fromEntries(trafficCategories.map((purpose) => [purpose, 0])) as Record<
+    TrafficCategory,
+    number
+  >;
 }

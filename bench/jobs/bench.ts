@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Sample, summaryRows } from '../measure/rounds.ts';
-import { type Candidate, candidates } from './candidates.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import { type JobQueueCandidate, jobQueueCandidates } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
@@ -20,7 +20,7 @@ export async function benchJobs(): Promise<void> {
   // This comes first, while the process has no garbage of other candidates to collect.
   const idle = await withLoad('holdfast', (load) => load.idleShares());
   for (const size of [1, 100]) {
-    const samples = await inRounds(Object.keys(candidates), rounds, (name) =>
+    const samples = await runBenchmarkRounds(Object.keys(jobQueueCandidates), rounds, (name) =>
       withLoad(name, (load) => load.throughput(size)),
     );
     const fastest = summaryRows(samples, 'holdfast')
@@ -35,9 +35,15 @@ export async function benchJobs(): Promise<void> {
     const title = `${size} in each call`;
     sections.push({
       title,
-      lines: table(measured, reference).map((line) => line.replaceAll('request', 'job')),
+      lines: formatThroughputTable(measured, reference).map((line) => line.replaceAll('request', 'job')),
     });
-    targets.push(target(`1.5 times the jobs/s of ${reference}, ${title}`, ratio >= 1.5, ratio.toFixed(2)));
+    targets.push(
+      formatBenchmarkTarget(
+        `1.5 times the jobs/s of ${reference}, ${title}`,
+        ratio >= 1.5,
+        ratio.toFixed(2),
+      ),
+    );
   }
   const p50Ms: Record<string, number> = {};
   for (const name of names) p50Ms[name] = await withLoad(name, (load) => load.latencyMs());
@@ -49,7 +55,7 @@ export async function benchJobs(): Promise<void> {
   const crowded = await withLoad('holdfast', (empty) =>
     withLoad('holdfast', async (full) => {
       await full.addWaiting();
-      return inRounds(['empty', 'crowded'], 2 * rounds, (kind) =>
+      return runBenchmarkRounds(['empty', 'crowded'], 2 * rounds, (kind) =>
         (kind === 'empty' ? empty : full).throughput(100),
       );
     }),
@@ -57,15 +63,27 @@ export async function benchJobs(): Promise<void> {
   const { ratio } = must(summaryRows(crowded, 'empty').at(-1), 'a row');
   const percent = (share: number): string => `${(share * 100).toFixed(2)} %`;
   targets.push(
-    target('at most twice the latency of the quicker peer', latency <= 2, latency.toFixed(2)),
-    target(`over 0.8 of the jobs/s beside ${waitingCount} waiting jobs`, ratio > 0.8, ratio.toFixed(2)),
-    target(
+    formatBenchmarkTarget(
+      'at most twice the latency of the quicker peer',
+      latency <= 2,
+      latency.toFixed(2),
+    ),
+    formatBenchmarkTarget(
+      `over 0.8 of the jobs/s beside ${waitingCount} waiting jobs`,
+      ratio > 0.8,
+      ratio.toFixed(2),
+    ),
+    formatBenchmarkTarget(
       'under 1 % of a core when idle',
       idle.service + idle.server < 0.01,
       `${percent(idle.service)}, and ${percent(idle.server)} in PostgreSQL`,
     ),
   );
-  report('jobs', [...sections, { title: 'Targets', lines: targets }, { title: 'Method', lines: method }]);
+  writeBenchmarkReport('jobs', [
+    ...sections,
+    { title: 'Targets', lines: targets },
+    { title: 'Method', lines: method },
+  ]);
 }
 
 const method = [
@@ -88,7 +106,7 @@ async function withLoad<T>(
 ): Promise<T> {
   const started = { count: 0, atMs: 0 };
   const candidate = await must(
-    candidates[name],
+    jobQueueCandidates[name],
     name,
   )(() => {
     started.count += 1;
@@ -103,7 +121,7 @@ async function withLoad<T>(
 
 /** `started` says how many jobs have started, and when the last one did. */
 function loadOn(
-  { enqueue, serverCpuUs }: Candidate,
+  { enqueue, serverCpuUs }: JobQueueCandidate,
   started: { readonly count: number; readonly atMs: number },
 ) {
   let count = 0;
@@ -112,7 +130,7 @@ function loadOn(
     for (const endMs = performance.now() + drainMsMax; started.count < count; await setTimeout(1))
       if (performance.now() > endMs) throw new Error('Not every job has started.');
   };
-  const flood = async (size: number, durationMs: number): Promise<Sample> => {
+  const flood = async (size: number, durationMs: number): Promise<ThroughputSample> => {
     const [startMs, cpuBefore, before] = [performance.now(), process.cpuUsage(), count];
     const producer = async (): Promise<void> => {
       while (performance.now() < startMs + durationMs) {

@@ -7,20 +7,20 @@ import { newPostgres } from 'holdfast/database/testing/postgres';
 import { defineJob, type JobHandler, withJobs } from 'holdfast/jobs';
 import { defineService } from 'holdfast/service';
 import { z } from 'zod';
-import { peer } from '../calls/peers.ts';
+import { loadPeerLibrary } from '../calls/peers.ts';
 
-const Payload = z.object({ n: z.int(), item: z.string() });
-export type Payload = z.infer<typeof Payload>;
+const BenchJobPayload = z.object({ n: z.int(), item: z.string() });
+export type BenchJobPayload = z.infer<typeof BenchJobPayload>;
 
-export interface Candidate {
+export interface JobQueueCandidate {
   /** Resolves when the jobs are stored. */
-  enqueue(payloads: readonly Payload[], delayMs?: number): Promise<unknown>;
+  enqueue(payloads: readonly BenchJobPayload[], delayMs?: number): Promise<unknown>;
   /** The CPU time of its PostgreSQL processes so far. */
   serverCpuUs?(): Promise<number>;
   stop(): Promise<void>;
 }
 
-type Run = (payload: Payload) => void;
+type Run = (payload: BenchJobPayload) => void;
 
 const batchSize = 1_000;
 
@@ -31,7 +31,7 @@ function cpuUsOf(pid: number): number {
 }
 
 /** Each candidate gets an empty database, and calls `run` for every job that it starts. */
-export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate>>> = {
+export const jobQueueCandidates: Readonly<Record<string, (run: Run) => Promise<JobQueueCandidate>>> = {
   holdfast: (run) => holdfast({ effect: ({ payload }) => run(payload) }),
   'holdfast, handle': (run) => holdfast({ handle: ({ payload }) => run(payload) }),
   'holdfast, handle, shareTransaction': (run) =>
@@ -42,7 +42,10 @@ export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate
 
   async 'pg-boss'(run) {
     const { place, remove } = await newPostgres();
-    const boss = new (peer('pg-boss').PgBoss)({ connectionString: place.url, useListenNotify: true });
+    const boss = new (loadPeerLibrary('pg-boss').PgBoss)({
+      connectionString: place.url,
+      useListenNotify: true,
+    });
     boss.on('error', (error: unknown) => console.error(error));
     await boss.start();
     await boss.createQueue('work', { notify: true });
@@ -52,7 +55,7 @@ export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate
       burstWhenBatchFull: true,
       localConcurrency: 2,
     };
-    await boss.work('work', options, async (jobs: readonly { data: Payload }[]) => {
+    await boss.work('work', options, async (jobs: readonly { data: BenchJobPayload }[]) => {
       for (const { data } of jobs) run(data);
     });
     return {
@@ -68,13 +71,13 @@ export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate
   },
 
   async bullmq(run) {
-    const { Queue, Worker } = peer('bullmq');
+    const { Queue, Worker } = loadPeerLibrary('bullmq');
     const shared = {
       connection: { host: '127.0.0.1', port: 6379 },
       prefix: `holdfast-bench-${randomUUID()}`,
     };
     const queue = new Queue('work', { ...shared, defaultJobOptions: { removeOnComplete: true } });
-    const worker = new Worker('work', async ({ data }: { data: Payload }) => run(data), {
+    const worker = new Worker('work', async ({ data }: { data: BenchJobPayload }) => run(data), {
       ...shared,
       concurrency: 100,
     });
@@ -92,16 +95,16 @@ export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate
   },
 };
 
-async function graphileWorker(run: Run, size: number): Promise<Candidate> {
+async function graphileWorker(run: Run, size: number): Promise<JobQueueCandidate> {
   const { place, remove } = await newPostgres();
-  const { run: start, makeWorkerUtils, Logger } = peer('graphile-worker');
+  const { run: start, makeWorkerUtils, Logger } = loadPeerLibrary('graphile-worker');
   const shared = { connectionString: place.url, logger: new Logger(() => () => {}) };
   const batching = { localQueue: { size }, completeJobBatchDelay: 0, failJobBatchDelay: 0 };
   const runner = await start({
     ...{
       ...shared,
       noHandleSignals: true,
-      taskList: { work: async (payload: Payload) => run(payload) },
+      taskList: { work: async (payload: BenchJobPayload) => run(payload) },
     },
     preset: { worker: { ...batching, concurrentJobs: 24, maxPoolSize: 25 } },
   });
@@ -120,9 +123,9 @@ async function graphileWorker(run: Run, size: number): Promise<Candidate> {
   };
 }
 
-const Work = defineJob('work', Payload);
+const Work = defineJob('work', BenchJobPayload);
 
-async function holdfast(handler: Omit<JobHandler<typeof Work, unknown>, 'on'>): Promise<Candidate> {
+async function holdfast(handler: Omit<JobHandler<typeof Work, unknown>, 'on'>): Promise<JobQueueCandidate> {
   const service = withJobs(defineService({ name: 'shop' }), {
     jobs: { work: { on: Work, ...handler, instanceConcurrency: batchSize } },
   });

@@ -1,9 +1,9 @@
-import { report, target } from '../measure/report.ts';
-import { inOrderOf, median } from '../measure/rounds.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { median, rotateCandidatesForRound } from '../measure/rounds.ts';
 import { type AppendResults, measureAppends } from './appending.ts';
-import { benchReplay, type Replay } from './replay.ts';
+import { benchReplay, type JournalReplayTimes } from './replay.ts';
 import { measureSqliteInserts } from './sqlite.ts';
-import { durabilityMethods, writeFor } from './writing.ts';
+import { durabilityMethods, measureDurableWriteRate } from './writing.ts';
 
 /** The rounds alternate. The best shows the disk's speed, and the median the machine's other load. */
 const writeRounds = 12;
@@ -18,8 +18,8 @@ const through = 'O_DSYNC, zeros allocated';
 export async function benchJournal(): Promise<void> {
   const writes = new Map<string, number[]>([...durabilityMethods.keys()].map((name) => [name, []]));
   for (let round = 1; round <= writeRounds; round++) {
-    for (const [name, perS] of inOrderOf(round, [...writes]))
-      perS.push(await writeFor(name, writeSeconds, recordBytes));
+    for (const [name, perS] of rotateCandidatesForRound(round, [...writes]))
+      perS.push(await measureDurableWriteRate(name, writeSeconds, recordBytes));
   }
   const appended = new Map<string, AppendResults[]>(appenders.map((count) => [`${count}`, []]));
   const sqlite = new Map<string, number[]>(appenders.map((count) => [`${count}`, []]));
@@ -38,8 +38,8 @@ export async function benchJournal(): Promise<void> {
     { name: 'SQLite', append: appendSqlite },
   ];
   for (let round = 1; round <= rounds; round++) {
-    for (const count of inOrderOf(round, appenders)) {
-      for (const { name, append } of inOrderOf(round, contest)) {
+    for (const count of rotateCandidatesForRound(round, appenders)) {
+      for (const { name, append } of rotateCandidatesForRound(round, contest)) {
         const perS = Math.round(await append(count)).toLocaleString('en');
         console.log(`round ${round} ${count} appenders: ${name} ${perS}/s`);
       }
@@ -52,7 +52,7 @@ function write(
   writes: ReadonlyMap<string, readonly number[]>,
   appended: ReadonlyMap<string, readonly AppendResults[]>,
   sqlite: ReadonlyMap<string, readonly number[]>,
-  replay: Replay,
+  replay: JournalReplayTimes,
 ): void {
   const number = (value: number): string => Math.round(value).toLocaleString('en');
   const bestThrough = Math.max(...(writes.get(through) ?? []));
@@ -75,7 +75,7 @@ function write(
     );
   });
   const bestGrowing = Math.max(...(writes.get('write + fdatasync, file grows') ?? []));
-  report('journal', [
+  writeBenchmarkReport('journal', [
     {
       title: `Commits a second, one after the other, ${recordBytes} bytes`,
       lines: [
@@ -109,11 +109,15 @@ function write(
   ]);
 }
 
-function targets(replay: Replay, commitRatio: number): string[] {
+function targets(replay: JournalReplayTimes, commitRatio: number): string[] {
   const bestS = Math.min(...replay.openS);
   return [
-    target('a million records of 150 bytes are replayed in 2 s', bestS < 2, `${bestS.toFixed(2)} s`),
-    target(
+    formatBenchmarkTarget(
+      'a million records of 150 bytes are replayed in 2 s',
+      bestS < 2,
+      `${bestS.toFixed(2)} s`,
+    ),
+    formatBenchmarkTarget(
       '1.5 times the commits of writes and syncs into a growing file',
       commitRatio > 1.5,
       `${commitRatio.toFixed(2)} times`,

@@ -7,7 +7,7 @@ const records = 1_000_000;
 const recordBytes = 150;
 const rounds = 7;
 
-export interface Replay {
+export interface JournalReplayTimes {
   readonly records: number;
   /** The time to open the journal in each round. */
   readonly openS: readonly number[];
@@ -17,7 +17,7 @@ export interface Replay {
 }
 
 /** Opens a journal with a million records. */
-export async function benchReplay(): Promise<Replay> {
+export async function benchReplay(): Promise<JournalReplayTimes> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-journal-'));
   try {
     await fill(folder);

@@ -31,7 +31,11 @@ export const durabilityMethods: ReadonlyMap<string, Way> = new Map([
 ]);
 
 /** Measures commits per second. */
-export async function writeFor(name: string, seconds: number, bytes: number): Promise<number> {
+export async function measureDurableWriteRate(
+  name: string,
+  seconds: number,
+  bytes: number,
+): Promise<number> {
   const way = durabilityMethods.get(name) as Way;
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-journal-'));
   const file = path.join(folder, 'file');

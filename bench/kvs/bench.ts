@@ -1,25 +1,25 @@
 import { setTimeout as pass } from 'node:timers/promises';
-import { benchmarkCandidates, type Stores, startStores } from './candidates.ts';
+import { type BenchmarkedStores, benchmarkCandidates, startStores } from './candidates.ts';
 import { fillStore } from './client.ts';
 import { writeThroughput } from './results.ts';
-import { prepare, stopAll, verifyOperations } from './setting.ts';
-import { dataset, measureThroughput } from './throughput.ts';
+import { prepareStoreBenchEnvironment, stopAll, verifyOperations } from './setting.ts';
+import { measureThroughput, throughputDataset } from './throughput.ts';
 
 const idleMs = 3_000;
 
 /** Three replicas of kvs beside three of etcd and one Redis: writes and reads. */
 export async function benchKvs(): Promise<void> {
-  const { folder, describe } = prepare();
+  const { folder, describe } = prepareStoreBenchEnvironment();
   const stores = await startStores(folder);
   try {
     const candidates = benchmarkCandidates(stores);
     for (const target of new Map(candidates.map(({ store, target }) => [store, target])).values()) {
-      await fillStore(target, dataset);
+      await fillStore(target, throughputDataset);
     }
-    for (const { target } of candidates) await verifyOperations(target, dataset.valueBytes);
+    for (const { target } of candidates) await verifyOperations(target, throughputDataset.valueBytes);
     const idle = await idleShares(stores);
     const contests = await measureThroughput(candidates);
-    for (const { target } of candidates) await verifyOperations(target, dataset.valueBytes);
+    for (const { target } of candidates) await verifyOperations(target, throughputDataset.valueBytes);
     writeThroughput(contests, idle, describe());
   } finally {
     await stopAll(Object.values(stores));
@@ -27,7 +27,7 @@ export async function benchKvs(): Promise<void> {
 }
 
 /** The share of one core that each store uses while idle. All stores run throughout the benchmark. */
-async function idleShares(stores: Stores): Promise<Readonly<Record<string, number>>> {
+async function idleShares(stores: BenchmarkedStores): Promise<Readonly<Record<string, number>>> {
   const all = Object.entries(stores);
   const before = all.map(([, store]) => store.cpuUs());
   await pass(idleMs);

@@ -1,30 +1,30 @@
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
 import { startRedis } from './stores/redis.ts';
-import type { Store } from './stores/store.ts';
-import type { Target } from './wire.ts';
+import type { StoreServerCluster } from './stores/store.ts';
+import type { StoreLoadTarget } from './wire.ts';
 
-export type Operation = 'put' | 'get';
+export type KeyValueOperation = 'put' | 'get';
 
 /** A store and the protocol used to access it. */
-export interface Candidate {
+export interface KeyValueStoreCandidate {
   readonly name: string;
-  readonly store: Store;
-  readonly target: Target;
-  readonly operations: readonly Operation[];
+  readonly store: StoreServerCluster;
+  readonly target: StoreLoadTarget;
+  readonly operations: readonly KeyValueOperation[];
   /** Requests in flight share one connection to each server, as those of one gRPC client do. */
   readonly sharesConnections?: boolean;
 }
 
-export interface Stores {
-  readonly kvs: Store;
-  readonly etcd: Store;
-  readonly redis: Store;
+export interface BenchmarkedStores {
+  readonly kvs: StoreServerCluster;
+  readonly etcd: StoreServerCluster;
+  readonly redis: StoreServerCluster;
 }
 
-export async function startStores(folder: string): Promise<Stores> {
-  const started: Store[] = [];
-  const keep = async (store: Promise<Store>): Promise<Store> => {
+export async function startStores(folder: string): Promise<BenchmarkedStores> {
+  const started: StoreServerCluster[] = [];
+  const keep = async (store: Promise<StoreServerCluster>): Promise<StoreServerCluster> => {
     started.push(await store);
     return store;
   };
@@ -40,7 +40,7 @@ export async function startStores(folder: string): Promise<Stores> {
   }
 }
 
-export const names = {
+export const storeCandidateNames = {
   kvs: 'kvs',
   kvsDurable: 'kvs, copies 2',
   kvsCausal: 'kvs, with causal metadata',
@@ -52,31 +52,43 @@ export const names = {
   redis: 'Redis, appendfsync always',
 } as const;
 
-export function benchmarkCandidates({ kvs, etcd, redis }: Stores): readonly Candidate[] {
-  const toKvs = (options: Pick<Target, 'copies' | 'isCausal'> = {}): Target => ({
+export function benchmarkCandidates({
+  kvs,
+  etcd,
+  redis,
+}: BenchmarkedStores): readonly KeyValueStoreCandidate[] {
+  const toKvs = (options: Pick<StoreLoadTarget, 'copies' | 'isCausal'> = {}): StoreLoadTarget => ({
     protocol: 'kvs',
     addresses: kvs.addresses,
     ...options,
   });
-  const toEtcd = (protocol: 'etcd-json' | 'etcd-grpc'): Target => ({ protocol, addresses: etcd.addresses });
-  const both: readonly Operation[] = ['put', 'get'];
+  const toEtcd = (protocol: 'etcd-json' | 'etcd-grpc'): StoreLoadTarget => ({
+    protocol,
+    addresses: etcd.addresses,
+  });
+  const both: readonly KeyValueOperation[] = ['put', 'get'];
   return [
-    { name: names.kvsDurable, store: kvs, target: toKvs({ copies: 2 }), operations: ['put'] },
-    { name: names.kvs, store: kvs, target: toKvs(), operations: ['get'] },
-    { name: names.etcdHttp, store: etcd, target: toEtcd('etcd-json'), operations: both },
-    { name: names.etcdGrpc, store: etcd, target: toEtcd('etcd-grpc'), operations: both },
+    { name: storeCandidateNames.kvsDurable, store: kvs, target: toKvs({ copies: 2 }), operations: ['put'] },
+    { name: storeCandidateNames.kvs, store: kvs, target: toKvs(), operations: ['get'] },
+    { name: storeCandidateNames.etcdHttp, store: etcd, target: toEtcd('etcd-json'), operations: both },
+    { name: storeCandidateNames.etcdGrpc, store: etcd, target: toEtcd('etcd-grpc'), operations: both },
     {
-      ...{ name: names.etcdGrpcShared, store: etcd, target: toEtcd('etcd-grpc') },
+      ...{ name: storeCandidateNames.etcdGrpcShared, store: etcd, target: toEtcd('etcd-grpc') },
       ...{ operations: both, sharesConnections: true },
     },
     {
-      ...{ name: names.kvsDurableCausal, store: kvs },
+      ...{ name: storeCandidateNames.kvsDurableCausal, store: kvs },
       ...{ target: toKvs({ copies: 2, isCausal: true }), operations: ['put'] },
     },
-    { name: names.kvsCausal, store: kvs, target: toKvs({ isCausal: true }), operations: ['get'] },
-    { name: names.kvsAlone, store: kvs, target: toKvs({ copies: 1 }), operations: ['put'] },
     {
-      ...{ name: names.redis, store: redis, operations: both },
+      name: storeCandidateNames.kvsCausal,
+      store: kvs,
+      target: toKvs({ isCausal: true }),
+      operations: ['get'],
+    },
+    { name: storeCandidateNames.kvsAlone, store: kvs, target: toKvs({ copies: 1 }), operations: ['put'] },
+    {
+      ...{ name: storeCandidateNames.redis, store: redis, operations: both },
       target: { protocol: 'redis', addresses: redis.addresses, keyDigits: 12 },
     },
   ];

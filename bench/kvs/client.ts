@@ -5,41 +5,51 @@ import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import {
-  type Dataset,
+  benchKeyAtIndex,
+  decodeEtcdRangeValue,
   grpcHeaders,
   grpcRequest,
-  grpcValue,
   httpRequest,
-  keyOf,
-  type Target,
-  valueFor,
+  type KeyValueDataset,
+  type StoreLoadTarget,
+  verifiableValueForKey,
 } from './wire.ts';
 
 /** A client of one server, for work that needs no fast load generator. */
-export interface Client extends Disposable {
+export interface KeyValueBenchClient extends Disposable {
   /** Writes the value, or reads the key if none is given. Rejects with the status of a failure. */
   readonly send: (key: string, value?: string) => Promise<string | undefined>;
 }
 
-export function clientOf(target: Target, address: string): Client {
+export function createKeyValueBenchClient(target: StoreLoadTarget, address: string): KeyValueBenchClient {
   if (target.protocol === 'redis') return redisClient(address);
   return target.protocol === 'etcd-grpc' ? grpcClient(address) : httpClient(target, address);
 }
 
 /** Writes every key once. */
-export function fillStore(target: Target, { keys, valueBytes }: Dataset, inFlight = 32): Promise<void> {
-  return forEachKey(target, keys, inFlight, (client, key) => client.send(key, valueFor(key, valueBytes)));
+export function fillStore(
+  target: StoreLoadTarget,
+  { keys, valueBytes }: KeyValueDataset,
+  inFlight = 32,
+): Promise<void> {
+  return forEachKey(target, keys, inFlight, (client, key) =>
+    client.send(key, verifiableValueForKey(key, valueBytes)),
+  );
 }
 
 /** Counts the keys whose stored value is corrupt, or that do not return a newly written value. */
-export async function countWrong(target: Target, { keys, valueBytes }: Dataset): Promise<number> {
+export async function countCorruptKeys(
+  target: StoreLoadTarget,
+  { keys, valueBytes }: KeyValueDataset,
+): Promise<number> {
   let wrong = 0;
   await forEachKey(target, keys, 30, async (client, key) => {
     const old = await client.send(key);
     const [owner = '', nonce] = old?.split('.') ?? [];
     // redis-benchmark writes the same value to every key.
-    const isIntact = old === valueFor(target.protocol === 'redis' ? owner : key, valueBytes, nonce);
-    const value = valueFor(key, valueBytes);
+    const isIntact =
+      old === verifiableValueForKey(target.protocol === 'redis' ? owner : key, valueBytes, nonce);
+    const value = verifiableValueForKey(key, valueBytes);
     if (isIntact) await client.send(key, value);
     if ((await client.send(key)) !== value) wrong++;
   });
@@ -47,21 +57,22 @@ export async function countWrong(target: Target, { keys, valueBytes }: Dataset):
 }
 
 async function forEachKey(
-  target: Target,
+  target: StoreLoadTarget,
   keys: number,
   inFlight: number,
-  visit: (client: Client, key: string) => Promise<unknown>,
+  visit: (client: KeyValueBenchClient, key: string) => Promise<unknown>,
 ): Promise<void> {
   using stack = new DisposableStack();
-  const clients = target.addresses.map((address) => stack.use(clientOf(target, address)));
+  const clients = target.addresses.map((address) => stack.use(createKeyValueBenchClient(target, address)));
   let next = 0;
   const work = async (_: unknown, at: number): Promise<void> => {
-    while (next < keys) await visit(clients[at % clients.length] as Client, keyOf(target, next++));
+    while (next < keys)
+      await visit(clients[at % clients.length] as KeyValueBenchClient, benchKeyAtIndex(target, next++));
   };
   await Promise.all(Array.from({ length: inFlight }, work));
 }
 
-function httpClient(target: Target, address: string): Client {
+function httpClient(target: StoreLoadTarget, address: string): KeyValueBenchClient {
   const agent = new Agent({ keepAlive: true });
   return {
     [Symbol.dispose]: () => agent.destroy(),
@@ -79,7 +90,7 @@ function httpClient(target: Target, address: string): Client {
   };
 }
 
-function grpcClient(address: string): Client {
+function grpcClient(address: string): KeyValueBenchClient {
   // The streams report a failure of the session.
   const session = connectHttp2(`http://${address}`).on('error', () => undefined);
   return {
@@ -95,12 +106,12 @@ function grpcClient(address: string): Client {
       }
       const response = Buffer.concat(await stream.toArray());
       if (status !== '0') throw new Error(`gRPC ${status}`);
-      return grpcValue(response);
+      return decodeEtcdRangeValue(response);
     },
   };
 }
 
-function redisClient(address: string): Client {
+function redisClient(address: string): KeyValueBenchClient {
   const { hostname, port } = new URL(`redis://${address}`);
   const socket = connect({ host: hostname, port: Number(port), noDelay: true });
   const lines = createInterface({ input: socket, crlfDelay: Infinity })[Symbol.asyncIterator]();

@@ -19,7 +19,7 @@ const recordBytes = 256;
 const blockBytes = 512;
 
 /** Creates a temporary folder on the same disk as the data of `holdfast up`. */
-export function dataFolder(): string {
+export function createBenchDataFolder(): string {
   const parent = path.join(root, '.holdfast');
   mkdirSync(parent, { recursive: true });
   const folder = mkdtempSync(path.join(parent, 'bench-kvs-'));
@@ -39,7 +39,7 @@ export function fileSystemOf(folder: string): string {
 }
 
 /** Returns the median time of sequential small appends with fdatasync, in microseconds. */
-export function syncUs(folder: string): number {
+export function measureFsyncLatencyUs(folder: string): number {
   const file = openSync(path.join(folder, 'sync'), 'w');
   const record = Buffer.alloc(recordBytes, 'x');
   const tookUs: number[] = [];

@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { clientOf, countWrong, fillStore } from './client.ts';
+import { countCorruptKeys, createKeyValueBenchClient, fillStore } from './client.ts';
 import { generateLoad } from './load.ts';
-import { probeVisibility } from './probe.ts';
+import { probeWriteVisibility } from './probe.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
 import { startRedis } from './stores/redis.ts';
-import { keyOf, type Target, valueFor } from './wire.ts';
+import { benchKeyAtIndex, type StoreLoadTarget, verifiableValueForKey } from './wire.ts';
 
 const dataset = { keys: 50, valueBytes: 256 };
 const load = { ...dataset, inFlight: 4, seconds: 1 };
@@ -32,17 +32,17 @@ it.for([
     onTestFinished(() => folder.remove());
     const store = await start(folder.path, 2);
     onTestFinished(() => store.stop());
-    const target: Target = {
+    const target: StoreLoadTarget = {
       protocol,
       addresses: store.addresses,
       keyDigits: 12,
       copies: 2,
       isCausal: true,
     };
-    expect(await countWrong(target, dataset)).toBe(dataset.keys);
+    expect(await countCorruptKeys(target, dataset)).toBe(dataset.keys);
     if (protocol !== 'redis') {
       expect((await generateLoad(target, { ...load, operation: 'get' })).errors).not.toEqual({});
-      const probed = await probeVisibility(target, { ...dataset, perS: 100, durationMs: 400 });
+      const probed = await probeWriteVisibility(target, { ...dataset, perS: 100, durationMs: 400 });
       expect(probed).toMatchObject({ written: 40, seen: 10, lost: 0, late: 0, unwatched: 0 });
     }
     await fillStore(target, dataset);
@@ -57,11 +57,14 @@ it.for([
       expect(0 < p50 && p50 <= p99 && p99 <= p999 && p999 <= max).toBe(true);
     }
     const first = { ...target, addresses: store.addresses.slice(0, 1) };
-    expect(await countWrong(first, dataset)).toBe(0);
-    using client = clientOf(target, store.addresses[0] as string);
-    await client.send(keyOf(target, 0), `${valueFor(keyOf(target, 0), dataset.valueBytes - 1)}!`);
-    await client.send(keyOf(target, 1), valueFor('foreign', dataset.valueBytes));
-    expect(await countWrong(first, dataset)).toBe(protocol === 'redis' ? 1 : 2);
+    expect(await countCorruptKeys(first, dataset)).toBe(0);
+    using client = createKeyValueBenchClient(target, store.addresses[0] as string);
+    await client.send(
+      benchKeyAtIndex(target, 0),
+      `${verifiableValueForKey(benchKeyAtIndex(target, 0), dataset.valueBytes - 1)}!`,
+    );
+    await client.send(benchKeyAtIndex(target, 1), verifiableValueForKey('foreign', dataset.valueBytes));
+    expect(await countCorruptKeys(first, dataset)).toBe(protocol === 'redis' ? 1 : 2);
   },
 );
 
@@ -78,7 +81,7 @@ it.for([true, false])('wrk reaches each server and counts 202; causal: %s', asyn
     onTestFinished(() => void server.close());
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   };
-  const target: Target = {
+  const target: StoreLoadTarget = {
     protocol: 'kvs',
     addresses: [await listen('a'), await listen('b')],
     copies: 2,

@@ -9,13 +9,13 @@ import { type LoadResult, latenciesOf } from '../measure/contest.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { requestJson } from './stores/request.ts';
 import {
-  type Dataset,
+  benchKeyAtIndex,
   grpcHeaders,
   grpcRequest,
   httpRequest,
-  keyOf,
-  type Target,
-  valueFor,
+  type KeyValueDataset,
+  type StoreLoadTarget,
+  verifiableValueForKey,
 } from './wire.ts';
 
 const script = path.join(import.meta.dirname, 'load.lua');
@@ -24,7 +24,7 @@ const streamsMax = 100;
 const pilotRequests = 10_000;
 const tickUs = 10_000;
 
-export interface Load extends Dataset {
+export interface KeyValueLoadOptions extends KeyValueDataset {
   readonly operation: 'put' | 'get';
   /** Rounded so that every server gets the same number. */
   readonly inFlight: number;
@@ -36,16 +36,16 @@ export interface Load extends Dataset {
 
 /** A generator prepares its files in `folder`, and calls `start` just before the measured load. */
 type Generator = (
-  target: Target,
-  load: Load,
+  target: StoreLoadTarget,
+  load: KeyValueLoadOptions,
   folder: string,
   start: () => void,
 ) => Promise<Omit<LoadResult, 'cpuUs'>>;
 
 /** Runs a closed loop with the stock generator for the protocol. `measuring` is called as it starts. */
 export async function generateLoad(
-  target: Target,
-  load: Load,
+  target: StoreLoadTarget,
+  load: KeyValueLoadOptions,
   measuring?: () => void,
 ): Promise<LoadResult> {
   using folder = mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-load-'));
@@ -70,8 +70,12 @@ const wrk: Generator = async (
   requireProgram('wrk', 'wrk');
   const { addresses, isCausal } = target;
   const lines = Array.from({ length: keys }, (_, index) => {
-    const key = keyOf(target, index);
-    const request = httpRequest(target, key, operation === 'put' ? valueFor(key, valueBytes) : undefined);
+    const key = benchKeyAtIndex(target, index);
+    const request = httpRequest(
+      target,
+      key,
+      operation === 'put' ? verifiableValueForKey(key, valueBytes) : undefined,
+    );
     return `${request.method} ${request.path} ${request.body}\n`;
   });
   const file = path.join(folder, 'requests');
@@ -103,8 +107,11 @@ const h2load: Generator = async (target, load, folder, start) => {
   const perServer = Math.round(load.inFlight / addresses.length);
   const connections = load.sharesConnections ? Math.ceil(perServer / streamsMax) : perServer;
   const loadOne = async (address: string, at: number) => {
-    const key = keyOf(target, randomInt(load.keys));
-    const request = grpcRequest(key, load.operation === 'put' ? valueFor(key, load.valueBytes) : undefined);
+    const key = benchKeyAtIndex(target, randomInt(load.keys));
+    const request = grpcRequest(
+      key,
+      load.operation === 'put' ? verifiableValueForKey(key, load.valueBytes) : undefined,
+    );
     const [body, log] = [path.join(folder, `body-${at}`), path.join(folder, `log-${at}`)];
     writeFileSync(body, request.body);
     const output = await run('h2load', [
@@ -143,7 +150,8 @@ const redisBenchmark: Generator = async ({ addresses }, load, _, start) => {
   requireProgram('redis-benchmark', 'redis-tools');
   const { hostname, port } = new URL(`redis://${addresses[0]}`);
   const key = 'key-__rand_int__';
-  const command = load.operation === 'put' ? ['SET', key, valueFor('any', load.valueBytes)] : ['GET', key];
+  const command =
+    load.operation === 'put' ? ['SET', key, verifiableValueForKey('any', load.valueBytes)] : ['GET', key];
   const send = (count: number): Promise<string> =>
     run('redis-benchmark', [
       '-h',
@@ -190,7 +198,7 @@ function childrenCpuUs(): number {
 }
 
 /** The part of the method that every benchmark with these generators shares. */
-export const generatorDescription = [
+export const loadGeneratorDescription = [
   'Load is a closed loop over persistent connections, with the requests in flight rounded to the same',
   'number per server. Opening the connections is part of the measured period. HTTP load comes from wrk,',
   'with one thread per server and random keys. gRPC load comes from one h2load process per server. h2load',

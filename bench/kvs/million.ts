@@ -1,24 +1,24 @@
-import { report, target } from '../measure/report.ts';
-import { type Footprint, measureFootprint } from './footprint.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { measureFootprint, type StorageFootprintPerKey } from './footprint.ts';
 import { measureRecovery, type RecoveryTimes } from './recovery.ts';
-import { prepare, type Setting } from './setting.ts';
+import { prepareStoreBenchEnvironment, type StoreBenchEnvironment } from './setting.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
 import { startRedis } from './stores/redis.ts';
-import type { Store } from './stores/store.ts';
-import type { Target } from './wire.ts';
+import type { StoreServerCluster } from './stores/store.ts';
+import type { StoreLoadTarget } from './wire.ts';
 
 const keys = 1_000_000;
 const recoveryMaxMs = 5_000;
 const knownKey = 'key-500000';
 
-type Figures = Footprint & RecoveryTimes & { readonly memoryAfterStartBytes: number };
+type Figures = StorageFootprintPerKey & RecoveryTimes & { readonly memoryAfterStartBytes: number };
 
 /** A million keys: what each costs in memory and on disk, and how long a killed server takes to come back. */
 export async function benchKvsMillion(): Promise<void> {
-  const setting = prepare();
+  const setting = prepareStoreBenchEnvironment();
   const figures = new Map<string, Figures>();
-  const candidates: Readonly<Record<string, [typeof startKvs, Target['protocol']]>> = {
+  const candidates: Readonly<Record<string, [typeof startKvs, StoreLoadTarget['protocol']]>> = {
     kvs: [startKvs, 'kvs'],
     etcd: [startEtcd, 'etcd-grpc'],
     Redis: [startRedis, 'redis'],
@@ -33,9 +33,9 @@ export async function benchKvsMillion(): Promise<void> {
 
 /** Measures one store at a time, because three with a million keys each would need too much memory. */
 async function measureOne(
-  { folder }: Setting,
-  start: (folder: string) => Promise<Store>,
-  protocol: Target['protocol'],
+  { folder }: StoreBenchEnvironment,
+  start: (folder: string) => Promise<StoreServerCluster>,
+  protocol: StoreLoadTarget['protocol'],
 ): Promise<Figures> {
   const store = await start(folder);
   try {
@@ -51,12 +51,12 @@ async function measureOne(
 
 function write(figures: ReadonlyMap<string, Figures>, setting: readonly string[]): void {
   const ours = figures.get('kvs') as Figures;
-  report('kvs-million', [
+  writeBenchmarkReport('kvs-million', [
     { title: `${keys.toLocaleString('en')} keys with values of 100 bytes`, lines: tableOf(figures) },
     {
       title: 'Targets',
       lines: [
-        target(
+        formatBenchmarkTarget(
           `a replica that was killed with -9 responds within ${recoveryMaxMs / 1_000} s of its start`,
           ours.oneMs < recoveryMaxMs && ours.allMs < recoveryMaxMs,
           `${ours.oneMs.toFixed(0)} ms alone, ${ours.allMs.toFixed(0)} ms all three at once`,

@@ -1,7 +1,12 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { type Latencies, latenciesOf } from '../measure/contest.ts';
-import { clientOf } from './client.ts';
-import { type Dataset, keyOf, type Target, valueFor } from './wire.ts';
+import { createKeyValueBenchClient } from './client.ts';
+import {
+  benchKeyAtIndex,
+  type KeyValueDataset,
+  type StoreLoadTarget,
+  verifiableValueForKey,
+} from './wire.ts';
 
 /** The limit applies to writes and to watchers separately. */
 export const inFlightMax = 128;
@@ -9,7 +14,7 @@ export const inFlightMax = 128;
 const watchedEvery = 4;
 const lostAfterMs = 5_000;
 
-export interface VisibilityResult {
+export interface WriteVisibilityResult {
   readonly written: number;
   /** Writes that were skipped because too many were in flight. */
   readonly late: number;
@@ -24,12 +29,17 @@ export interface VisibilityResult {
 }
 
 /** Writes to the first server at a fixed rate, and polls the second until it serves the new values. */
-export async function probeVisibility(
-  target: Target,
-  { keys, valueBytes, perS, durationMs }: Dataset & { readonly perS: number; readonly durationMs: number },
-): Promise<VisibilityResult> {
-  using writer = clientOf(target, target.addresses[0] as string);
-  using reader = clientOf(target, target.addresses[1] as string);
+export async function probeWriteVisibility(
+  target: StoreLoadTarget,
+  {
+    keys,
+    valueBytes,
+    perS,
+    durationMs,
+  }: KeyValueDataset & { readonly perS: number; readonly durationMs: number },
+): Promise<WriteVisibilityResult> {
+  using writer = createKeyValueBenchClient(target, target.addresses[0] as string);
+  using reader = createKeyValueBenchClient(target, target.addresses[1] as string);
   const counts = { written: 0, late: 0, unwatched: 0, lost: 0, reads: 0 };
   const errors: Record<string, number> = {};
   const tookUs: number[] = [];
@@ -51,8 +61,8 @@ export async function probeVisibility(
     counts.lost++;
   };
   const write = async (index: number): Promise<void> => {
-    const key = keyOf(target, index % keys);
-    const value = valueFor(key, valueBytes);
+    const key = benchKeyAtIndex(target, index % keys);
+    const value = verifiableValueForKey(key, valueBytes);
     counts.written++;
     await writer.send(key, value);
     if (index % watchedEvery !== 0) return;

@@ -1,5 +1,5 @@
 import { must } from 'holdfast/std';
-import type { Store } from './stores/store.ts';
+import type { StoreServerCluster } from './stores/store.ts';
 
 const recoveredWithinMs = 120_000;
 
@@ -11,7 +11,7 @@ export interface RecoveryTimes {
 }
 
 /** Measures the time from a killed server's restart until it serves a key's earlier value. */
-export async function measureRecovery(store: Store, key: string): Promise<RecoveryTimes> {
+export async function measureRecovery(store: StoreServerCluster, key: string): Promise<RecoveryTimes> {
   const all = store.addresses.map((_, index) => index);
   const value = must(await store.read(0, key), 'the key was filled');
   const oneMs = await killAndWait(store, [must(all.at(-1), 'there is a server')], key, value);
@@ -20,7 +20,7 @@ export async function measureRecovery(store: Store, key: string): Promise<Recove
 }
 
 async function killAndWait(
-  store: Store,
+  store: StoreServerCluster,
   indexes: readonly number[],
   key: string,
   value: string,

@@ -1,30 +1,36 @@
 import { execFileSync } from 'node:child_process';
-import { contestTable, type ReferenceCandidates, ratioOf } from '../measure/contest.ts';
-import { report, target } from '../measure/report.ts';
-import { names } from './candidates.ts';
-import { generatorDescription } from './load.ts';
-import { type Contest, dataset, rounds, seconds, warmupSeconds } from './throughput.ts';
+import { formatComparisonTable, type ReferenceCandidates, throughputRatioOf } from '../measure/contest.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { storeCandidateNames } from './candidates.ts';
+import { loadGeneratorDescription } from './load.ts';
+import {
+  type ThroughputComparison,
+  throughputDataset,
+  throughputRoundCount,
+  throughputRunSeconds,
+  warmupSeconds,
+} from './throughput.ts';
 
 /** The reference candidates that each table is compared with. */
 const references: ReferenceCandidates = {
   throughput: {
-    'etcd HTTP': names.etcdHttp,
-    'etcd gRPC': names.etcdGrpc,
-    'etcd gRPC, one connection per server': names.etcdGrpcShared,
+    'etcd HTTP': storeCandidateNames.etcdHttp,
+    'etcd gRPC': storeCandidateNames.etcdGrpc,
+    'etcd gRPC, one connection per server': storeCandidateNames.etcdGrpcShared,
   },
-  cpu: ['etcd gRPC', names.etcdGrpc],
+  cpu: ['etcd gRPC', storeCandidateNames.etcdGrpc],
 };
 
 export function writeThroughput(
-  contests: readonly Contest[],
+  contests: readonly ThroughputComparison[],
   idle: Readonly<Record<string, number>>,
   setting: readonly string[],
 ): void {
-  report('kvs', [
+  writeBenchmarkReport('kvs', [
     { title: 'What is compared', lines: comparison },
     ...contests.map((contest) => ({
       title: `${contest.operation.toUpperCase()}, ${contest.inFlight} in flight`,
-      lines: contestTable(contest.figures, references),
+      lines: formatComparisonTable(contest.figures, references),
     })),
     { title: 'Targets', lines: targetLines(contests) },
     { title: 'Method', lines: [...method(idle), ...setting] },
@@ -39,44 +45,44 @@ const comparison = [
   'PUT with `copies: 1` and Redis are for reference: each waits for one disk, and Redis has no replicas.',
 ];
 
-function targetLines(contests: readonly Contest[]): readonly string[] {
+function targetLines(contests: readonly ThroughputComparison[]): readonly string[] {
   const goal = (operation: string, ours: string, least: number, over: string, peers: readonly string[]) => {
     const of = contests.filter((contest) => contest.operation === operation);
     const measured = of.map(({ inFlight, figures }) => {
-      return { inFlight, ratio: Math.min(...peers.map((peer) => ratioOf(figures, ours, peer))) };
+      return { inFlight, ratio: Math.min(...peers.map((peer) => throughputRatioOf(figures, ours, peer))) };
     });
     const shown = measured.map(({ inFlight, ratio }) => `${ratio.toFixed(2)} with ${inFlight} in flight`);
-    return target(
+    return formatBenchmarkTarget(
       `${operation.toUpperCase()} (${ours}) at least ${least}x ${over}`,
       measured.every(({ ratio }) => ratio >= least),
       shown.join(', '),
     );
   };
   const overGrpc = "etcd's fastest gRPC";
-  const grpc = [names.etcdGrpc, names.etcdGrpcShared];
+  const grpc = [storeCandidateNames.etcdGrpc, storeCandidateNames.etcdGrpcShared];
   return [
-    goal('put', names.kvsDurable, 4, "etcd's HTTP", [names.etcdHttp]),
-    goal('put', names.kvsDurable, 2, overGrpc, grpc),
-    goal('get', names.kvs, 3, "etcd's HTTP", [names.etcdHttp]),
-    goal('get', names.kvs, 1.5, overGrpc, grpc),
+    goal('put', storeCandidateNames.kvsDurable, 4, "etcd's HTTP", [storeCandidateNames.etcdHttp]),
+    goal('put', storeCandidateNames.kvsDurable, 2, overGrpc, grpc),
+    goal('get', storeCandidateNames.kvs, 3, "etcd's HTTP", [storeCandidateNames.etcdHttp]),
+    goal('get', storeCandidateNames.kvs, 1.5, overGrpc, grpc),
   ];
 }
 
 function method(idle: Readonly<Record<string, number>>): readonly string[] {
   const idling = Object.entries(idle).map(([name, share]) => `${name} ${(share * 100).toFixed(1)} %`);
   return [
-    `\`npm run bench -- kvs\`. Three kvs replicas, three members of ${versionOf('etcd')} (the`,
-    `distribution's version, not the latest) and one ${versionOf('redis-server')} run throughout on`,
+    `\`npm run bench -- kvs\`. Three kvs replicas, three members of ${programVersionOf('etcd')} (the`,
+    `distribution's version, not the latest) and one ${programVersionOf('redis-server')} run throughout on`,
     'loopback, as separate processes with their defaults (Redis: `appendonly yes`, `appendfsync always`).',
     `When idle they use this share of one core: ${idling.join(', ')}.`,
-    `There are ${dataset.keys.toLocaleString('en')} keys with values of ${dataset.valueBytes} characters.`,
-    ...generatorDescription,
+    `There are ${throughputDataset.keys.toLocaleString('en')} keys with values of ${throughputDataset.valueBytes} characters.`,
+    ...loadGeneratorDescription,
     'Causal metadata is carried per wrk thread, not per connection. Redis load comes from redis-benchmark,',
     'with random keys, one fixed value, and a request count that a pilot run fits to the measured period.',
     'Each connection has one request in flight, except in the row with one connection per server, where',
     'requests share an HTTP/2 connection as those of a Go client do.',
-    `Each candidate warms up for ${warmupSeconds} s per operation, then runs once in each of ${rounds}`,
-    `rounds of ${seconds} s. Each round starts with the next candidate. The tables show medians; ratios are`,
+    `Each candidate warms up for ${warmupSeconds} s per operation, then runs once in each of ${throughputRoundCount}`,
+    `rounds of ${throughputRunSeconds} s. Each round starts with the next candidate. The tables show medians; ratios are`,
     "taken within a round. CPU is the user and system time of all of a store's processes per operation.",
     'Failed operations do not count towards operations/s. Status 202 is a kvs write that was not confirmed',
     'on both disks in time. Before and after the rounds, 1,000 keys are read, rewritten and read back from',
@@ -85,7 +91,7 @@ function method(idle: Readonly<Record<string, number>>): readonly string[] {
 }
 
 /** Returns a program's version, such as `etcd 3.4.23`. */
-export function versionOf(program: string): string {
+export function programVersionOf(program: string): string {
   const text = execFileSync(program, ['--version'], { encoding: 'utf8' });
   const version = /(?:etcd Version: |v=)(\S+)/.exec(text)?.[1] ?? 'of an unknown version';
   return `${program.replace('-server', '')} ${version}`;

@@ -1,29 +1,31 @@
-import { type Figures, figuresOf, type Results } from '../measure/contest.ts';
-import { inRounds } from '../measure/rounds.ts';
-import type { Candidate, Operation } from './candidates.ts';
+import { type LoadMetricsByCandidate, type LoadRunMetrics, loadRunMetricsOf } from '../measure/contest.ts';
+import { runBenchmarkRounds } from '../measure/rounds.ts';
+import type { KeyValueOperation, KeyValueStoreCandidate } from './candidates.ts';
 import { generateLoad } from './load.ts';
 
-export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
+export const throughputRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 export const inFlightCounts = [32, 256] as const;
-export const dataset = { keys: 10_000, valueBytes: 100 };
+export const throughputDataset = { keys: 10_000, valueBytes: 100 };
 export const warmupSeconds = 4;
-export const seconds = 2;
+export const throughputRunSeconds = 2;
 
 /** One table: the results for one operation and one number of requests in flight. */
-export interface Contest {
-  readonly operation: Operation;
+export interface ThroughputComparison {
+  readonly operation: KeyValueOperation;
   readonly inFlight: number;
-  readonly figures: Results;
+  readonly figures: LoadMetricsByCandidate;
 }
 
 /** Every candidate once a round, for each operation and number of requests in flight. */
-export async function measureThroughput(candidates: readonly Candidate[]): Promise<readonly Contest[]> {
-  const contests: Contest[] = [];
+export async function measureThroughput(
+  candidates: readonly KeyValueStoreCandidate[],
+): Promise<readonly ThroughputComparison[]> {
+  const contests: ThroughputComparison[] = [];
   for (const operation of ['put', 'get'] as const) {
     const able = candidates.filter(({ operations }) => operations.includes(operation));
     for (const { target, sharesConnections = false } of able) {
       await generateLoad(target, {
-        ...dataset,
+        ...throughputDataset,
         operation,
         inFlight: 32,
         seconds: warmupSeconds,
@@ -32,10 +34,15 @@ export async function measureThroughput(candidates: readonly Candidate[]): Promi
     }
     for (const inFlight of inFlightCounts) {
       console.log(`${operation}, ${inFlight} in flight`);
-      const figures = await inRounds(
+      const figures = await runBenchmarkRounds(
         able.map(({ name }) => name),
-        rounds,
-        (name) => measureOne(able.find((each) => each.name === name) as Candidate, operation, inFlight),
+        throughputRoundCount,
+        (name) =>
+          measureOne(
+            able.find((each) => each.name === name) as KeyValueStoreCandidate,
+            operation,
+            inFlight,
+          ),
       );
       contests.push({ operation, inFlight, figures });
     }
@@ -43,12 +50,22 @@ export async function measureThroughput(candidates: readonly Candidate[]): Promi
   return contests;
 }
 
-async function measureOne(candidate: Candidate, operation: Operation, inFlight: number): Promise<Figures> {
+async function measureOne(
+  candidate: KeyValueStoreCandidate,
+  operation: KeyValueOperation,
+  inFlight: number,
+): Promise<LoadRunMetrics> {
   const { store, target, sharesConnections = false } = candidate;
   let beforeUs = 0;
-  const load = { ...dataset, operation, inFlight, seconds, sharesConnections };
+  const load = {
+    ...throughputDataset,
+    operation,
+    inFlight,
+    seconds: throughputRunSeconds,
+    sharesConnections,
+  };
   const result = await generateLoad(target, load, () => {
     beforeUs = store.cpuUs();
   });
-  return figuresOf(result, store.cpuUs() - beforeUs);
+  return loadRunMetricsOf(result, store.cpuUs() - beforeUs);
 }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { VisibilityResult } from './probe.ts';
-import { targetLine } from './visibility.ts';
+import type { WriteVisibilityResult } from './probe.ts';
+import { formatVisibilityTarget } from './visibility.ts';
 
-const good: VisibilityResult = {
+const good: WriteVisibilityResult = {
   written: 20_000,
   late: 0,
   unwatched: 0,
@@ -15,12 +15,12 @@ const good: VisibilityResult = {
 const nothing = { p50: 0, p99: 0, p999: 0, max: 0 };
 
 it('a fast run without errors meets the visibility target', () => {
-  expect(targetLine([good, good])).toMatch(
+  expect(formatVisibilityTarget([good, good])).toMatch(
     /^- met: .*1\.80 ms of 10,000 seen, 0 lost, 0 errors, 0\.00 % not made or not watched\)$/,
   );
 });
 
-it.each<[string, Partial<VisibilityResult>]>([
+it.each<[string, Partial<WriteVisibilityResult>]>([
   ['is slow', { latencyUs: { ...good.latencyUs, p99: 90_000 } }],
   ['loses a write', { lost: 1 }],
   ['has an error', { errors: { 503: 1 } }],
@@ -28,10 +28,12 @@ it.each<[string, Partial<VisibilityResult>]>([
   ['sees nothing', { seen: 0, latencyUs: nothing }],
   ['only fails', { seen: 0, written: 0, latencyUs: nothing, errors: { 503: 20_000 } }],
 ])('a run that %s misses the visibility target', (_, bad) => {
-  expect(targetLine([{ ...good, ...bad }])).toMatch(/^- \*\*not met\*\*: /);
+  expect(formatVisibilityTarget([{ ...good, ...bad }])).toMatch(/^- \*\*not met\*\*: /);
 });
 
 it('a run misses the visibility target when any round saw no writes', () => {
-  expect(targetLine([good, { ...good, seen: 0, latencyUs: nothing }, good])).toContain('**not met**');
-  expect(targetLine([])).toContain('**not met**');
+  expect(formatVisibilityTarget([good, { ...good, seen: 0, latencyUs: nothing }, good])).toContain(
+    '**not met**',
+  );
+  expect(formatVisibilityTarget([])).toContain('**not met**');
 });

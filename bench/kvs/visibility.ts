@@ -1,12 +1,12 @@
 import type { Latencies } from '../measure/contest.ts';
-import { report, target } from '../measure/report.ts';
-import { inOrderOf, median } from '../measure/rounds.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { median, rotateCandidatesForRound } from '../measure/rounds.ts';
 import { fillStore } from './client.ts';
-import { inFlightMax, probeVisibility, type VisibilityResult } from './probe.ts';
-import { prepare, stopAll, verifyOperations } from './setting.ts';
+import { inFlightMax, probeWriteVisibility, type WriteVisibilityResult } from './probe.ts';
+import { prepareStoreBenchEnvironment, stopAll, verifyOperations } from './setting.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
-import type { Target } from './wire.ts';
+import type { StoreLoadTarget } from './wire.ts';
 
 const rounds = 3;
 const writesPerS = 1_000;
@@ -21,11 +21,11 @@ const ours = 'kvs, copies 1';
 
 /** How long after one replica acknowledged a write another one serves it. */
 export async function benchKvsVisibility(): Promise<void> {
-  const { folder, describe } = prepare();
+  const { folder, describe } = prepareStoreBenchEnvironment();
   const kvs = await startKvs(folder);
   const etcd = await startEtcd(folder);
   try {
-    const targets: Readonly<Record<string, Target>> = {
+    const targets: Readonly<Record<string, StoreLoadTarget>> = {
       [ours]: { protocol: 'kvs', addresses: kvs.addresses.slice(0, 2) },
       'kvs, copies 2': {
         protocol: 'kvs',
@@ -34,15 +34,17 @@ export async function benchKvsVisibility(): Promise<void> {
       },
       'etcd, gRPC': { protocol: 'etcd-grpc', addresses: etcd.addresses.slice(0, 2) },
     };
-    const results = new Map<string, VisibilityResult[]>(Object.keys(targets).map((name) => [name, []]));
+    const results = new Map<string, WriteVisibilityResult[]>(
+      Object.keys(targets).map((name) => [name, []]),
+    );
     for (const to of Object.values(targets)) {
       await fillStore(to, dataset);
       await verifyOperations(to, dataset.valueBytes);
     }
     for (let round = 1; round <= rounds; round++) {
-      for (const [name, to] of inOrderOf(round, Object.entries(targets))) {
+      for (const [name, to] of rotateCandidatesForRound(round, Object.entries(targets))) {
         const probe = (durationMs: number) =>
-          probeVisibility(to, { ...dataset, perS: writesPerS, durationMs });
+          probeWriteVisibility(to, { ...dataset, perS: writesPerS, durationMs });
         await probe(warmupMs);
         const result = await probe(measuredMs);
         results.get(name)?.push(result);
@@ -58,17 +60,17 @@ export async function benchKvsVisibility(): Promise<void> {
 }
 
 function write(
-  results: ReadonlyMap<string, readonly VisibilityResult[]>,
+  results: ReadonlyMap<string, readonly WriteVisibilityResult[]>,
   setting: readonly string[],
 ): void {
-  report('kvs-visibility', [
+  writeBenchmarkReport('kvs-visibility', [
     {
       title: `From the acknowledgement of a write until another replica serves it`,
       lines: tableOf(results),
     },
     {
       title: 'Targets',
-      lines: [targetLine(results.get(ours) ?? [])],
+      lines: [formatVisibilityTarget(results.get(ours) ?? [])],
     },
     {
       title: 'Method',
@@ -91,16 +93,16 @@ function write(
 }
 
 /** Formats the target line. A round that observed no writes fails the target despite its zero latency. */
-export function targetLine(own: readonly VisibilityResult[]): string {
+export function formatVisibilityTarget(own: readonly WriteVisibilityResult[]): string {
   const p99Ms = latencyMs(own, 'p99');
-  const sum = (of: (result: VisibilityResult) => number): number =>
+  const sum = (of: (result: WriteVisibilityResult) => number): number =>
     own.reduce((total, result) => total + of(result), 0);
   const missing = sum(({ late, unwatched }) => late + unwatched) / sum(({ written }) => written);
   const seen = sum((result) => result.seen);
   const lost = sum((result) => result.lost);
   const errors = sum(errorsOf);
   const isMeasured = own.every((result) => result.seen > 0);
-  return target(
+  return formatBenchmarkTarget(
     `p99 below ${p99MaxMs} ms at ${writesPerS} writes/s (${ours}), no write lost, no error`,
     isMeasured && p99Ms < p99MaxMs && lost === 0 && errors === 0 && missing <= missingShareMax,
     `${p99Ms.toFixed(2)} ms of ${seen.toLocaleString('en')} seen, ${lost} lost, ${errors} errors, ` +
@@ -108,15 +110,15 @@ export function targetLine(own: readonly VisibilityResult[]): string {
   );
 }
 
-function errorsOf({ errors }: VisibilityResult): number {
+function errorsOf({ errors }: WriteVisibilityResult): number {
   return Object.values(errors).reduce((total, count) => total + count, 0);
 }
 
-function tableOf(results: ReadonlyMap<string, readonly VisibilityResult[]>): readonly string[] {
+function tableOf(results: ReadonlyMap<string, readonly WriteVisibilityResult[]>): readonly string[] {
   const head = ['p50 ms', 'p99 ms', 'p99.9 ms', 'max ms', 'watched', 'late', 'unwatched', 'lost', 'errors'];
   const lines = [`| | ${head.join(' | ')} |`, `|---|${'---:|'.repeat(head.length)}`];
   for (const [name, all] of results) {
-    const sum = (of: (result: VisibilityResult) => number): string =>
+    const sum = (of: (result: WriteVisibilityResult) => number): string =>
       all.reduce((total, result) => total + of(result), 0).toLocaleString('en');
     const cells = [
       ...(['p50', 'p99', 'p999'] as const).map((share) => latencyMs(all, share).toFixed(2)),
@@ -132,6 +134,6 @@ function tableOf(results: ReadonlyMap<string, readonly VisibilityResult[]>): rea
   return lines;
 }
 
-function latencyMs(results: readonly VisibilityResult[], share: keyof Latencies): number {
+function latencyMs(results: readonly WriteVisibilityResult[], share: keyof Latencies): number {
   return median(results.map(({ latencyUs }) => latencyUs[share])) / 1_000;
 }

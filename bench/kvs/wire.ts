@@ -1,7 +1,7 @@
 import { hash, randomUUID } from 'node:crypto';
 
 /** The servers to send requests to, and the form of those requests. */
-export interface Target {
+export interface StoreLoadTarget {
   readonly protocol: 'kvs' | 'etcd-json' | 'etcd-grpc' | 'redis';
   /** For example `127.0.0.1:8090`. Requests are spread evenly over the addresses. */
   readonly addresses: readonly string[];
@@ -13,24 +13,28 @@ export interface Target {
   readonly keyDigits?: number;
 }
 
-export interface Dataset {
+export interface KeyValueDataset {
   readonly keys: number;
   readonly valueBytes: number;
 }
 
-export function keyOf({ keyDigits = 5 }: Target, index: number): string {
+export function benchKeyAtIndex({ keyDigits = 5 }: StoreLoadTarget, index: number): string {
   return `key-${String(index).padStart(keyDigits, '0')}`;
 }
 
 /** `<key>.<nonce>.<hash of both>`: a reader can verify it, and a server gains little by compressing it. */
-export function valueFor(key: string, bytes: number, nonce = randomUUID().slice(0, 8)): string {
+export function verifiableValueForKey(
+  key: string,
+  bytes: number,
+  nonce = randomUUID().slice(0, 8),
+): string {
   const head = `${key}.${nonce}.`;
   const filler = hash('shake256', head, { outputLength: bytes, outputEncoding: 'base64url' });
   return (head + filler).slice(0, bytes);
 }
 
 /** A write if there is a value, otherwise a read. Reads from etcd are serializable. */
-export function httpRequest({ protocol, copies }: Target, key: string, value?: string) {
+export function httpRequest({ protocol, copies }: StoreLoadTarget, key: string, value?: string) {
   if (protocol === 'kvs') {
     const body = value === undefined ? '' : JSON.stringify({ value, 'causal-metadata': null, copies });
     return { method: value === undefined ? 'GET' : 'PUT', path: `/kvs/${key}`, body };
@@ -54,7 +58,7 @@ export function grpcRequest(key: string, value?: string) {
 }
 
 /** The value in a framed RangeResponse: field 5 of its field 2. */
-export function grpcValue(response: Buffer): string | undefined {
+export function decodeEtcdRangeValue(response: Buffer): string | undefined {
   const pair = fieldOf(response.subarray(5), 2);
   return pair && fieldOf(pair, 5)?.toString();
 }

@@ -2,24 +2,24 @@ import path from 'node:path';
 import { must } from 'holdfast/std';
 import { generateLoad } from '../kvs/load.ts';
 import { requestJson } from '../kvs/stores/request.ts';
-import type { Store } from '../kvs/stores/store.ts';
-import type { Target } from '../kvs/wire.ts';
+import type { StoreServerCluster } from '../kvs/stores/store.ts';
+import type { StoreLoadTarget } from '../kvs/wire.ts';
 import type { LoadResult } from '../measure/contest.ts';
 import { runLoad } from '../measure/load.ts';
-import type { LogStore } from './log-store.ts';
-import { keys, seconds, valueBytes } from './settings.ts';
+import type { ReplicatedLogCluster } from './log-store.ts';
+import { logBenchKeyCount, logBenchRunSeconds, valueBytes } from './settings.ts';
 
 const linkLoad = path.join(import.meta.dirname, 'link-load.ts');
 
 /** A store and the protocol used to write to it. */
-export interface Candidate {
+export interface ReplicatedLogCandidate {
   readonly name: string;
-  readonly store: Store;
+  readonly store: StoreServerCluster;
   /** Runs a closed loop with `inFlight` concurrent writes. */
   readonly put: (inFlight: number, measuring: () => void) => Promise<LoadResult>;
 }
 
-export const names = {
+export const logCandidateNames = {
   link: 'replicated log, link',
   http: 'replicated log, HTTP',
   grpc: ['etcd, gRPC', 'etcd, gRPC, shared', 'etcd, gRPC, leader', 'etcd, gRPC, leader, shared'],
@@ -27,39 +27,46 @@ export const names = {
 } as const;
 
 export async function benchmarkCandidates(
-  { store: log, linkAddresses }: LogStore,
-  etcd: Store,
-): Promise<readonly Candidate[]> {
+  { store: log, linkAddresses }: ReplicatedLogCluster,
+  etcd: StoreServerCluster,
+): Promise<readonly ReplicatedLogCandidate[]> {
   const etcdLeader = [await etcdLeaderOf(etcd)];
   const over =
     (
-      protocol: Target['protocol'],
+      protocol: StoreLoadTarget['protocol'],
       addresses: readonly string[],
       sharesConnections = false,
-    ): Candidate['put'] =>
+    ): ReplicatedLogCandidate['put'] =>
     (inFlight, measuring) =>
       generateLoad(
         { protocol, addresses },
-        { operation: 'put', keys, valueBytes, inFlight, seconds, sharesConnections },
+        {
+          operation: 'put',
+          keys: logBenchKeyCount,
+          valueBytes,
+          inFlight,
+          seconds: logBenchRunSeconds,
+          sharesConnections,
+        },
         measuring,
       );
-  const [grpc, grpcShared, grpcLeader, grpcLeaderShared] = names.grpc;
-  const [http, httpLeader] = names.etcdHttp;
+  const [grpc, grpcShared, grpcLeader, grpcLeaderShared] = logCandidateNames.grpc;
+  const [http, httpLeader] = logCandidateNames.etcdHttp;
   return [
     {
-      name: names.link,
+      name: logCandidateNames.link,
       store: log,
       async put(inFlight, measuring) {
-        const to = must(linkAddresses[await leaderOf(log)], 'the link address of the leader');
+        const to = must(linkAddresses[await findLeaderIndex(log)], 'the link address of the leader');
         const words = [linkLoad, '--to', to, '--in-flight', String(inFlight)];
         return runLoad<LoadResult>(process.execPath, words, measuring);
       },
     },
     {
-      name: names.http,
+      name: logCandidateNames.http,
       store: log,
       async put(inFlight, measuring) {
-        const to = must(log.addresses[await leaderOf(log)], 'the address of the leader');
+        const to = must(log.addresses[await findLeaderIndex(log)], 'the address of the leader');
         return over('kvs', [to])(inFlight, measuring);
       },
     },
@@ -73,7 +80,7 @@ export async function benchmarkCandidates(
 }
 
 /** The replica that leads: it may change, so it is looked up before each run. */
-export async function leaderOf(log: Store): Promise<number> {
+export async function findLeaderIndex(log: StoreServerCluster): Promise<number> {
   let leader = -1;
   const isFound = async (): Promise<boolean> => {
     const responses = await Promise.all(
@@ -88,7 +95,7 @@ export async function leaderOf(log: Store): Promise<number> {
 
 const leaderWithinMs = 30_000;
 
-async function etcdLeaderOf(etcd: Store): Promise<string> {
+async function etcdLeaderOf(etcd: StoreServerCluster): Promise<string> {
   for (const address of etcd.addresses) {
     const { leader, header } = await requestJson(`http://${address}/v3/maintenance/status`, {});
     if ((header as { readonly member_id: string }).member_id === leader) return address;

@@ -4,9 +4,14 @@ import { parseArgs } from 'node:util';
 import { nodeHost } from 'holdfast/host/node';
 import { type Link, Links, type RequestOutcome } from 'holdfast/link';
 import { must } from 'holdfast/std';
-import { requestKinds } from './replica/links.ts';
-import { commandOf } from './replica/values.ts';
-import { keys, linkWarmupMs, seconds as measuredSeconds, valueBytes } from './settings.ts';
+import { keyValueRequestKinds } from './replica/links.ts';
+import { encodePutCommand } from './replica/values.ts';
+import {
+  linkWarmupMs,
+  logBenchKeyCount,
+  logBenchRunSeconds as measuredSeconds,
+  valueBytes,
+} from './settings.ts';
 
 // A closed loop of writes over link. Its last line of output is a LoadResult in JSON.
 const requestTimeoutMs = 10_000;
@@ -21,7 +26,7 @@ const { values: options } = parseArgs({
 });
 const commands = Array.from({ length: preparedCount }, (_, at) => {
   const value = randomBytes(valueBytes).toString('base64url').slice(0, valueBytes);
-  return commandOf(`link-${at % keys}`, Buffer.from(value));
+  return encodePutCommand(`link-${at % logBenchKeyCount}`, Buffer.from(value));
 });
 
 const latencies = createHistogram();
@@ -51,7 +56,7 @@ function start(link: Link): void {
 function send(link: Link): void {
   const sentMs = performance.now();
   const command = commands[next++ % preparedCount] as Uint8Array;
-  link.request(requestKinds.put, command, requestTimeoutMs, (outcome) => {
+  link.request(keyValueRequestKinds.put, command, requestTimeoutMs, (outcome) => {
     if (isMeasuring) count(outcome, performance.now() - sentMs);
     send(link);
   });

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { requestJson } from '../kvs/stores/request.ts';
-import { type Member, Store } from '../kvs/stores/store.ts';
+import { StoreServerCluster, type StoreServerSpec } from '../kvs/stores/store.ts';
 import { freePorts } from '../measure/ports.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -9,16 +9,16 @@ const main = path.join(import.meta.dirname, 'replica/main.ts');
 const compiled = path.join(root, 'node_modules/.cache/holdfast/compiled');
 
 /** The replicas, and where each is reached over link. */
-export interface LogStore {
-  readonly store: Store;
+export interface ReplicatedLogCluster {
+  readonly store: StoreServerCluster;
   readonly linkAddresses: readonly string[];
 }
 
-export async function startLog(folder: string, size = 3): Promise<LogStore> {
+export async function startReplicatedLogCluster(folder: string, size = 3): Promise<ReplicatedLogCluster> {
   const addresses = (await freePorts(2 * size)).map((port) => `127.0.0.1:${port}`);
   const members = addresses.slice(0, size);
   const linkAddresses = addresses.slice(size);
-  const store = await Store.start(
+  const store = await StoreServerCluster.start(
     'log',
     folder,
     members.map((_, at) => member(at, members, linkAddresses)),
@@ -26,7 +26,7 @@ export async function startLog(folder: string, size = 3): Promise<LogStore> {
   return { store, linkAddresses };
 }
 
-function member(at: number, members: readonly string[], linkAddresses: readonly string[]): Member {
+function member(at: number, members: readonly string[], linkAddresses: readonly string[]): StoreServerSpec {
   const address = members[at] as string;
   return {
     address,

@@ -1,16 +1,26 @@
-import { generatorDescription } from '../kvs/load.ts';
-import { versionOf } from '../kvs/results.ts';
-import { contestTable, type Results, ratioOf } from '../measure/contest.ts';
-import { report, target } from '../measure/report.ts';
+import { loadGeneratorDescription } from '../kvs/load.ts';
+import { programVersionOf } from '../kvs/results.ts';
+import {
+  formatComparisonTable,
+  type LoadMetricsByCandidate,
+  throughputRatioOf,
+} from '../measure/contest.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
-import { names } from './candidates.ts';
-import { keys, linkWarmupMs, rounds, seconds, valueBytes } from './settings.ts';
+import { logCandidateNames } from './candidates.ts';
+import {
+  linkWarmupMs,
+  logBenchKeyCount,
+  logBenchRoundCount,
+  logBenchRunSeconds,
+  valueBytes,
+} from './settings.ts';
 
 /** The results, by the number of writes in flight. */
-export type Contests = ReadonlyMap<number, Results>;
+export type ResultsByConcurrency = ReadonlyMap<number, LoadMetricsByCandidate>;
 
-export function write(contests: Contests, setting: readonly string[]): void {
-  report('log', [
+export function writeReplicatedLogReport(contests: ResultsByConcurrency, setting: readonly string[]): void {
+  writeBenchmarkReport('log', [
     { title: 'What is compared', lines: comparison },
     ...[...contests].map(([inFlight, results]) => ({
       title: `Writes of ${valueBytes} bytes, ${inFlight} in flight`,
@@ -27,44 +37,54 @@ const comparison = [
   'total order. etcd also keeps every version of a value, which this store does not.',
 ];
 
-function tableOf(results: Results): readonly string[] {
-  const [grpc, http] = [fastest(results, names.grpc), fastest(results, names.etcdHttp)];
-  return contestTable(results, {
+function tableOf(results: LoadMetricsByCandidate): readonly string[] {
+  const [grpc, http] = [
+    fastest(results, logCandidateNames.grpc),
+    fastest(results, logCandidateNames.etcdHttp),
+  ];
+  return formatComparisonTable(results, {
     throughput: { 'the fastest gRPC': grpc, 'the fastest HTTP': http },
     cpu: ['the fastest gRPC', grpc],
   });
 }
 
-function fastest(results: Results, ways: readonly string[]): string {
+function fastest(results: LoadMetricsByCandidate, ways: readonly string[]): string {
   const perS = (name: string): number => median((results.get(name) ?? []).map((figures) => figures.perS));
   return [...ways].sort((one, other) => perS(other) - perS(one))[0] as string;
 }
 
-function targetLines(contests: Contests): readonly string[] {
+function targetLines(contests: ResultsByConcurrency): readonly string[] {
   const goal = (ours: string, least: number, over: string, peers: readonly string[]): string => {
     const measured = [...contests].map(([inFlight, results]) => ({
       inFlight,
-      ratio: ratioOf(results, ours, fastest(results, peers)),
+      ratio: throughputRatioOf(results, ours, fastest(results, peers)),
     }));
     const shown = measured.map(({ inFlight, ratio }) => `${ratio.toFixed(2)} with ${inFlight} in flight`);
     const isMet = measured.every(({ ratio }) => ratio >= least);
-    return target(`${ours}: at least ${least}x etcd's fastest ${over}`, isMet, shown.join(', '));
+    return formatBenchmarkTarget(
+      `${ours}: at least ${least}x etcd's fastest ${over}`,
+      isMet,
+      shown.join(', '),
+    );
   };
-  return [goal(names.link, 2, 'gRPC', names.grpc), goal(names.http, 4, 'HTTP', names.etcdHttp)];
+  return [
+    goal(logCandidateNames.link, 2, 'gRPC', logCandidateNames.grpc),
+    goal(logCandidateNames.http, 4, 'HTTP', logCandidateNames.etcdHttp),
+  ];
 }
 
 function method(): readonly string[] {
   return [
-    `\`npm run bench -- log\`. Three replicas and three members of ${versionOf('etcd')} (the distribution's`,
+    `\`npm run bench -- log\`. Three replicas and three members of ${programVersionOf('etcd')} (the distribution's`,
     'version, not the latest) run throughout on loopback, as separate processes with their defaults.',
-    `There are ${keys.toLocaleString('en')} keys with values of ${valueBytes} characters. Only the leader of`,
+    `There are ${logBenchKeyCount.toLocaleString('en')} keys with values of ${valueBytes} characters. Only the leader of`,
     'the replicated log accepts writes, while an etcd member forwards them. etcd is therefore loaded in',
     'several ways: with a connection per request in flight or a few shared connections, and across all',
     'members or at the leader alone. The fastest way counts. The HTTP row uses a JSON route of',
     '`holdfast/service`. Load over link comes from a Node process with one link, as a service would have;',
     `it warms up for ${linkWarmupMs / 1_000} s in each run.`,
-    ...generatorDescription,
-    `After a warm-up round, each candidate runs once in each of ${rounds} rounds of ${seconds} s. Each round`,
+    ...loadGeneratorDescription,
+    `After a warm-up round, each candidate runs once in each of ${logBenchRoundCount} rounds of ${logBenchRunSeconds} s. Each round`,
     'starts with the next candidate. The tables show medians; ratios are taken within a round. CPU is the',
     "user and system time of all three servers per write; the generator's is listed separately. Failed",
     'writes do not count towards operations/s. At the end, values are read back and must be correct.',

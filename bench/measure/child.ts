@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 /** A process under measurement. It is ready when it prints a line `ready <port>`. */
-export interface Child {
+export interface MeasuredProcess {
   readonly pid: number;
   readonly port: number;
   /** User and system time of the process so far, all its threads, in microseconds. */
@@ -17,11 +17,11 @@ export interface Child {
 /** Linux counts a process's time in ticks of 10 ms. */
 const tickUs = 10_000;
 
-export async function startChild(
+export async function startMeasuredProcess(
   file: string,
   args: readonly string[] = [],
   env: Readonly<Record<string, string>> = {},
-): Promise<Child> {
+): Promise<MeasuredProcess> {
   const child = spawn(process.execPath, [file, ...args], {
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -31,12 +31,12 @@ export async function startChild(
     const match = /^ready (\d+)$/.exec(line);
     if (match === null) continue;
     (child.stdout as NodeJS.ReadableStream).resume();
-    return measurableChild(child, Number(match[1]));
+    return toMeasuredProcess(child, Number(match[1]));
   }
   throw new Error(`${file} ended before it was ready.`);
 }
 
-export function measurableChild(child: ChildProcess, port: number): Child {
+export function toMeasuredProcess(child: ChildProcess, port: number): MeasuredProcess {
   const pid = child.pid as number;
   return {
     pid,

@@ -1,5 +1,5 @@
 import { percentile } from './percentile.ts';
-import { median, type Sample, summaryRows } from './rounds.ts';
+import { median, summaryRows, type ThroughputSample } from './rounds.ts';
 
 /** Latency percentiles in microseconds. */
 export interface Latencies {
@@ -25,7 +25,7 @@ export interface LoadResult {
   readonly latencyUs: Latencies;
 }
 
-export interface Figures extends Sample {
+export interface LoadRunMetrics extends ThroughputSample {
   /** CPU of the load program, in microseconds per operation. */
   readonly loadCpuUs: number;
   readonly latencyUs: Latencies;
@@ -33,10 +33,10 @@ export interface Figures extends Sample {
 }
 
 /** The results of each round, by candidate. */
-export type Results = ReadonlyMap<string, readonly Figures[]>;
+export type LoadMetricsByCandidate = ReadonlyMap<string, readonly LoadRunMetrics[]>;
 
 /** `spentUs` is the servers' CPU time during the measurement. Failed operations are not counted. */
-export function figuresOf(result: LoadResult, spentUs: number): Figures {
+export function loadRunMetricsOf(result: LoadResult, spentUs: number): LoadRunMetrics {
   const { operations, errors, seconds, cpuUs, latencyUs } = result;
   const failed = Object.values(errors).reduce((sum, count) => sum + count, 0);
   return {
@@ -54,8 +54,8 @@ export interface ReferenceCandidates {
   readonly cpu: readonly [title: string, name: string];
 }
 
-export function contestTable(
-  results: Results,
+export function formatComparisonTable(
+  results: LoadMetricsByCandidate,
   { throughput, cpu }: ReferenceCandidates,
 ): readonly string[] {
   const head = [
@@ -72,7 +72,7 @@ export function contestTable(
   ];
   const lines = [`| | ${head.join(' | ')} |`, `|---|${'---:|'.repeat(head.length)}`];
   for (const [name, own] of results) {
-    const of = (read: (figures: Figures) => number): number => median(own.map(read));
+    const of = (read: (figures: LoadRunMetrics) => number): number => median(own.map(read));
     const latency = (share: keyof Latencies): string =>
       (of(({ latencyUs }) => latencyUs[share]) / 1_000).toFixed(2);
     const cells = [
@@ -81,7 +81,7 @@ export function contestTable(
       of(({ cpuUs }) => cpuUs).toFixed(0),
       of(({ loadCpuUs }) => loadCpuUs).toFixed(1),
       errorsOf(own),
-      ...Object.values(throughput).map((peer) => ratioOf(results, name, peer).toFixed(2)),
+      ...Object.values(throughput).map((peer) => throughputRatioOf(results, name, peer).toFixed(2)),
       rowOf(results, name, cpu[1])?.cpuRatio.toFixed(2) ?? '-',
     ];
     lines.push(`| ${name} | ${cells.join(' | ')} |`);
@@ -90,15 +90,15 @@ export function contestTable(
 }
 
 /** Throughput as a ratio to another's, within a round. */
-export function ratioOf(results: Results, name: string, peer: string): number {
+export function throughputRatioOf(results: LoadMetricsByCandidate, name: string, peer: string): number {
   return rowOf(results, name, peer)?.ratio ?? Number.NaN;
 }
 
-const rowOf = (results: Results, name: string, peer: string) =>
+const rowOf = (results: LoadMetricsByCandidate, name: string, peer: string) =>
   summaryRows(results, peer).find((row) => row.name === name);
 
 /** Formats the error counts of all rounds by status, such as `503: 12`. */
-function errorsOf(all: readonly Figures[]): string {
+function errorsOf(all: readonly LoadRunMetrics[]): string {
   const sums = new Map<string, number>();
   for (const { errors } of all) {
     for (const [status, count] of Object.entries(errors)) sums.set(status, (sums.get(status) ?? 0) + count);

@@ -16,7 +16,7 @@ interface ProfileNode {
 }
 
 /** Shares of the time in which a thread was busy, the largest first. */
-export interface Profile {
+export interface CpuProfileSummary {
   /** By function, such as `write, src/foundation/host/node/connection.ts`. */
   readonly functions: readonly (readonly [name: string, share: number])[];
   /**
@@ -29,7 +29,7 @@ const root = path.resolve(import.meta.dirname, '../..');
 const runtime = 'Node and V8';
 
 /** Summarizes a profile written by `--cpu-prof`, from `fromMs` to `untilMs` before the process ended. */
-export function readProfile(file: string, fromMs: number, untilMs: number): Profile {
+export function readProfile(file: string, fromMs: number, untilMs: number): CpuProfileSummary {
   const profile = JSON.parse(readFileSync(file, 'utf8')) as CpuProfile;
   const nodes = new Map(profile.nodes.map((node) => [node.id, node]));
   const parents = new Map(

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { type Child, measurableChild } from './child.ts';
+import { type MeasuredProcess, toMeasuredProcess } from './child.ts';
 
 /** Checks that a system program is installed, and otherwise names the package that provides it. */
 export function requireProgram(name: string, debianPackage: string): void {
@@ -45,7 +45,7 @@ export async function wrkAsync(url: string, options: WrkOptions): Promise<WrkRes
  * shared machine's speed varies more from second to second than the servers differ. `seconds` is the total
  * load time of each server. No latencies are returned: they would include the other servers' turns.
  */
-export async function wrkInTurns(
+export async function runWrkInterleaved(
   urls: readonly string[],
   { turnMs, ...options }: WrkOptions & { readonly turnMs: number },
 ): Promise<Pick<WrkResult, 'perS' | 'requests' | 'errors'>[]> {
@@ -102,12 +102,17 @@ function latencyMs(output: string, percent: number): number {
 }
 
 /** Starts an nginx with one worker that returns the same JSON for every request. */
-export function startNginx(port: number, body: string): Promise<Child> {
+export function startNginx(port: number, body: string): Promise<MeasuredProcess> {
   return startNginxWith(port, `location / { default_type application/json; return 200 '${body}'; }`);
 }
 
 /** `server` and `http` add lines to these blocks of its configuration, and `listen` adds parameters. */
-export async function startNginxWith(port: number, server: string, http = '', listen = ''): Promise<Child> {
+export async function startNginxWith(
+  port: number,
+  server: string,
+  http = '',
+  listen = '',
+): Promise<MeasuredProcess> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-nginx-'));
   const config = path.join(folder, 'nginx.conf');
   writeFileSync(
@@ -133,11 +138,11 @@ export async function startProgram(
   program: string,
   args: readonly string[],
   folder: string,
-): Promise<Child> {
+): Promise<MeasuredProcess> {
   const child = spawn(program, args, { stdio: 'ignore' });
   child.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   await answering(port);
-  return measurableChild(child, port);
+  return toMeasuredProcess(child, port);
 }
 
 async function answering(port: number): Promise<void> {

@@ -2,12 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import path from 'node:path';
-import type { Row } from './rounds.ts';
+import type { ThroughputSummaryRow } from './rounds.ts';
 
 const folder = path.resolve(import.meta.dirname, '../results');
 
 /** Prints a result and writes it to bench/results/<name>.md: figures, targets, method, machine. */
-export function report(name: string, sections: { title: string; lines: readonly string[] }[]): void {
+export function writeBenchmarkReport(
+  name: string,
+  sections: { title: string; lines: readonly string[] }[],
+): void {
   const text = [`# ${name}`, ''];
   for (const { title, lines } of sections) text.push(`## ${title}`, '', ...lines, '');
   text.push('## Machine', '', machine(), '');
@@ -16,7 +19,7 @@ export function report(name: string, sections: { title: string; lines: readonly 
   console.log(`\n${text.join('\n')}\nWritten to bench/results/${name}.md`);
 }
 
-export function table(rows: readonly Row[], reference: string): string[] {
+export function formatThroughputTable(rows: readonly ThroughputSummaryRow[], reference: string): string[] {
   return [
     `| | requests/s | CPU us/request | throughput / ${reference} | CPU / ${reference} |`,
     '|---|---:|---:|---:|---:|',
@@ -29,7 +32,7 @@ export function table(rows: readonly Row[], reference: string): string[] {
 }
 
 /** A target and whether this run met it. */
-export function target(text: string, met: boolean, measuredText: string): string {
+export function formatBenchmarkTarget(text: string, met: boolean, measuredText: string): string {
   return `- ${met ? 'met' : '**not met**'}: ${text} (measured: ${measuredText})`;
 }
 

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import { inOrderOf, inRounds, summaryRows } from './rounds.ts';
+import { rotateCandidatesForRound, runBenchmarkRounds, summaryRows } from './rounds.ts';
 
 it('rotates the order of the candidates in each round', () => {
-  const orders = [1, 2, 3, 4].map((round) => inOrderOf(round, ['a', 'b', 'c']).join(''));
+  const orders = [1, 2, 3, 4].map((round) => rotateCandidatesForRound(round, ['a', 'b', 'c']).join(''));
   expect(orders).toEqual(['abc', 'bca', 'cab', 'abc']);
 });
 
 it('computes ratios within each round, so that machine drift cancels out', async () => {
   const asked: string[] = [];
   let speed = 1;
-  const samples = await inRounds(['slow', 'fast'], 3, async (name) => {
+  const samples = await runBenchmarkRounds(['slow', 'fast'], 3, async (name) => {
     asked.push(name);
     // The machine becomes twice as fast with each round.
     if (asked.length % 2 === 1) speed *= 2;

@@ -1,10 +1,10 @@
 /** The result of one measured run of one candidate. */
-export interface Sample {
+export interface ThroughputSample {
   readonly perS: number;
   readonly cpuUs: number;
 }
 
-export interface Row {
+export interface ThroughputSummaryRow {
   readonly name: string;
   readonly perS: number;
   readonly cpuUs: number;
@@ -15,7 +15,10 @@ export interface Row {
 }
 
 /** Returns the order of the candidates in a round, counted from 1. The order rotates by one each round. */
-export function inOrderOf<Candidate>(round: number, candidates: readonly Candidate[]): Candidate[] {
+export function rotateCandidatesForRound<Candidate>(
+  round: number,
+  candidates: readonly Candidate[],
+): Candidate[] {
   const first = (round - 1) % candidates.length;
   return [...candidates.slice(first), ...candidates.slice(0, first)];
 }
@@ -24,14 +27,14 @@ export function inOrderOf<Candidate>(round: number, candidates: readonly Candida
  * Runs every candidate once per round, in rotating order, so that drift in the machine's speed and the
  * position in the round affect all candidates alike.
  */
-export async function inRounds<Measured extends Sample>(
+export async function runBenchmarkRounds<Measured extends ThroughputSample>(
   candidates: readonly string[],
   rounds: number,
   run: (name: string) => Promise<Measured>,
 ): Promise<ReadonlyMap<string, readonly Measured[]>> {
   const samples = new Map<string, Measured[]>(candidates.map((name) => [name, []]));
   for (let round = 1; round <= rounds; round++) {
-    for (const name of inOrderOf(round, candidates)) {
+    for (const name of rotateCandidatesForRound(round, candidates)) {
       const sample = await run(name);
       samples.get(name)?.push(sample);
       printSample(round, name, sample);
@@ -40,12 +43,15 @@ export async function inRounds<Measured extends Sample>(
   return samples;
 }
 
-export function printSample(round: number, name: string, sample: Sample): void {
+export function printSample(round: number, name: string, sample: ThroughputSample): void {
   const perS = Math.round(sample.perS).toLocaleString('en');
   console.log(`round ${round} ${name.padEnd(32)} ${perS.padStart(9)}/s ${sample.cpuUs.toFixed(1)} us`);
 }
 
-export function summaryRows(samples: ReadonlyMap<string, readonly Sample[]>, reference: string): Row[] {
+export function summaryRows(
+  samples: ReadonlyMap<string, readonly ThroughputSample[]>,
+  reference: string,
+): ThroughputSummaryRow[] {
   const against = samples.get(reference) ?? [];
   return [...samples].map(([name, own]) => ({
     name,

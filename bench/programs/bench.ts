@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { installLibraries, librariesFolder } from '../../simulations/programs/matrix.ts';
-import { report, target } from '../measure/report.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 
 const requestCount = 20;
 const elapsedSMax = 180;
@@ -13,7 +13,7 @@ const memoryMiBMax = 2_048;
 const holdfast = join(import.meta.dirname, '../../src/cli/bin.mjs');
 
 /** How long `holdfast simulate` takes to explore a recording against a NestJS and TypeORM program. */
-export async function benchPrograms(): Promise<void> {
+export async function benchProgramSimulation(): Promise<void> {
   installLibraries('some');
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
   writeFileSync(join(folder, 'wallet.har'), JSON.stringify({ log: { entries: recordedEntries() } }));
@@ -42,10 +42,10 @@ export async function benchPrograms(): Promise<void> {
     `| ${row.join(' | ')} |`,
   ];
   const targets = [
-    target(`within ${elapsedSMax} s`, elapsedS <= elapsedSMax, elapsedS.toFixed(0)),
-    target(`under ${memoryMiBMax} MiB`, peakMiB < memoryMiBMax, peakMiB.toFixed(0)),
+    formatBenchmarkTarget(`within ${elapsedSMax} s`, elapsedS <= elapsedSMax, elapsedS.toFixed(0)),
+    formatBenchmarkTarget(`under ${memoryMiBMax} MiB`, peakMiB < memoryMiBMax, peakMiB.toFixed(0)),
   ];
-  report('programs', [
+  writeBenchmarkReport('programs', [
     { title: 'A recording against NestJS and TypeORM', lines: table },
     { title: 'Targets', lines: targets },
     { title: 'Method', lines: method },

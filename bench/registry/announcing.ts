@@ -1,10 +1,15 @@
 import { must } from 'holdfast/std';
-import { type ListedInstance, nowUs, serveCommands, type TimedVersion } from './messages.ts';
-import type { TrafficCount } from './traffic.ts';
-import { firstVersionOf } from './versions.ts';
+import {
+  handleLoadGeneratorCommands,
+  type ListedInstance,
+  nowUs,
+  type TimestampedInstanceVersion,
+} from './messages.ts';
+import type { SocketTrafficCounter } from './traffic.ts';
+import { initialInstanceVersion } from './versions.ts';
 
 /** One instance with its own registry client, as in a service process. */
-export interface Announcer {
+export interface RegisteringInstance {
   /** Resolves when it is listed. */
   start(version: number): Promise<void>;
   change(version: number): void;
@@ -13,21 +18,24 @@ export interface Announcer {
 }
 
 /** Runs announcers on the benchmark's command, and records what they registered. */
-export function serveAnnouncers(traffic: TrafficCount, create: (index: number) => Announcer): void {
-  const announcers = new Map<number, { readonly announcer: Announcer; version: number }>();
-  const made: TimedVersion[] = [];
+export function runRegisteringInstances(
+  traffic: SocketTrafficCounter,
+  create: (index: number) => RegisteringInstance,
+): void {
+  const announcers = new Map<number, { readonly announcer: RegisteringInstance; version: number }>();
+  const made: TimestampedInstanceVersion[] = [];
   const note = (index: number, version: number): void => {
     made.push({ index, version, atUs: nowUs() });
   };
 
-  serveCommands(async (order) => {
+  handleLoadGeneratorCommands(async (order) => {
     switch (order.type) {
       case 'announce': {
         const { first, count } = order;
         const starts = Array.from({ length: count }, (_, offset) => {
           const index = first + offset;
           const announcer = create(index);
-          const version = firstVersionOf(index);
+          const version = initialInstanceVersion(index);
           announcers.set(index, { announcer, version });
           note(index, version);
           return announcer.start(version);

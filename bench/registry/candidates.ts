@@ -3,22 +3,22 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from 'holdfast/service/testing';
-import { type Child, measurableChild } from '../measure/child.ts';
-import { Load } from './load.ts';
+import { type MeasuredProcess, toMeasuredProcess } from '../measure/child.ts';
+import { RegistryLoad } from './load.ts';
 
 const key = 'a-key-that-only-this-bench-uses-0001';
 const registryMain = path.resolve(import.meta.dirname, '../../src/servers/registry/main.ts');
 
 /** A registry and the clients made for it. */
-export interface Candidate {
-  readonly server: Child;
-  readonly load: Load;
+export interface RegistryCandidate {
+  readonly server: MeasuredProcess;
+  readonly load: RegistryLoad;
   stop(): Promise<void>;
 }
 
-export async function startHoldfast(): Promise<Candidate> {
+export async function startHoldfastRegistryCandidate(): Promise<RegistryCandidate> {
   const server = await startRegistry(0);
-  const load = new Load({
+  const load = new RegistryLoad({
     address: `http://127.0.0.1:${server.port}`,
     key,
     announcersFile: path.join(import.meta.dirname, 'holdfast/announcers.ts'),
@@ -28,12 +28,12 @@ export async function startHoldfast(): Promise<Candidate> {
 }
 
 /** Starts the registry's process as `holdfast up` does, discarding its log. */
-export async function startRegistry(port: number): Promise<Child> {
+export async function startRegistry(port: number): Promise<MeasuredProcess> {
   const child = spawn(process.execPath, [registryMain], {
     env: { ...process.env, PORT: String(port), CLUSTER_KEY: key },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
-  return measurableChild(child, await readyPort(child));
+  return toMeasuredProcess(child, await readyPort(child));
 }
 
 function readyPort(child: ChildProcess): Promise<number> {
@@ -51,7 +51,7 @@ export function hasEtcd(): boolean {
 }
 
 /** Starts one etcd with default settings, which acknowledges a write once it is on disk. */
-export async function startEtcd(): Promise<Candidate> {
+export async function startEtcd(): Promise<RegistryCandidate> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-etcd-'));
   const [client, peer] = [await freePort(), await freePort()];
   const [clientUrl, peerUrl] = [`http://127.0.0.1:${client}`, `http://127.0.0.1:${peer}`];
@@ -68,8 +68,8 @@ export async function startEtcd(): Promise<Candidate> {
   process.once('exit', end);
   child.once('exit', end);
   await healthy(`${clientUrl}/health`);
-  const server = measurableChild(child, client);
-  const load = new Load({
+  const server = toMeasuredProcess(child, client);
+  const load = new RegistryLoad({
     address: `127.0.0.1:${client}`,
     key,
     announcersFile: path.join(import.meta.dirname, 'etcd/announcers.ts'),
@@ -78,7 +78,7 @@ export async function startEtcd(): Promise<Candidate> {
   return { server, load, stop: () => stopAll(server, load) };
 }
 
-async function stopAll(server: Child, load: Load): Promise<void> {
+async function stopAll(server: MeasuredProcess, load: RegistryLoad): Promise<void> {
   await load.stop();
   await server.stop();
 }

@@ -1,19 +1,19 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { must } from 'holdfast/std';
-import { type Child, measurableChild } from '../measure/child.ts';
+import { type MeasuredProcess, toMeasuredProcess } from '../measure/child.ts';
 import type {
   GeneratorCommand,
   ListedInstance,
   ObservationsResponse,
-  TimedVersion,
-  Traffic,
+  TcpTrafficTotals,
+  TimestampedInstanceVersion,
 } from './messages.ts';
 
 /** A load generator process that the benchmark controls. */
 class LoadProcess {
   readonly #child: ChildProcess;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
-  readonly process: Child;
+  readonly process: MeasuredProcess;
   #number = 0;
   #hasEnded = false;
 
@@ -21,7 +21,7 @@ class LoadProcess {
     this.#child = spawn(process.execPath, [file, ...args], {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
-    this.process = measurableChild(this.#child, 0);
+    this.process = toMeasuredProcess(this.#child, 0);
     this.#child.on('message', (message) => {
       const { number, answer } = message as { readonly number: number; readonly answer: unknown };
       this.#waiting.get(number)?.resolve(answer);
@@ -45,7 +45,7 @@ class LoadProcess {
 /** The process has already printed the cause of its exit. */
 const tooEarly = (): Error => new Error('A process that makes load ended before the bench.');
 
-export interface LoadShape {
+export interface RegistryLoadOptions {
   readonly address: string;
   readonly key: string;
   readonly announcersFile: string;
@@ -57,13 +57,13 @@ export const instancesPerProcess = 250;
 export const watchersPerProcess = 25;
 
 /** All the instances and watchers of one run. */
-export class Load {
-  readonly #shape: LoadShape;
+export class RegistryLoad {
+  readonly #shape: RegistryLoadOptions;
   readonly #announcing: LoadProcess[] = [];
   readonly #watching: LoadProcess[] = [];
   #instances = 0;
 
-  constructor(shape: LoadShape) {
+  constructor(shape: RegistryLoadOptions) {
     this.#shape = shape;
   }
 
@@ -101,11 +101,11 @@ export class Load {
     await owner.ask({ type: 'change', index });
   }
 
-  announcersTraffic(): Promise<Traffic> {
+  announcersTraffic(): Promise<TcpTrafficTotals> {
     return trafficOf(this.#announcing);
   }
 
-  watchersTraffic(): Promise<Traffic> {
+  watchersTraffic(): Promise<TcpTrafficTotals> {
     return trafficOf(this.#watching);
   }
 
@@ -114,9 +114,9 @@ export class Load {
     return this.#watching.reduce((sum, each) => sum + each.process.cpuUs(), 0);
   }
 
-  async made(): Promise<readonly TimedVersion[]> {
+  async made(): Promise<readonly TimestampedInstanceVersion[]> {
     const responses = await Promise.all(this.#announcing.map((each) => each.ask({ type: 'made' })));
-    return (responses as readonly (readonly TimedVersion[])[]).flat();
+    return (responses as readonly (readonly TimestampedInstanceVersion[])[]).flat();
   }
 
   async listed(): Promise<readonly ListedInstance[]> {
@@ -139,8 +139,10 @@ export class Load {
   }
 }
 
-async function trafficOf(processes: readonly LoadProcess[]): Promise<Traffic> {
-  const all = (await Promise.all(processes.map((each) => each.ask({ type: 'traffic' })))) as Traffic[];
+async function trafficOf(processes: readonly LoadProcess[]): Promise<TcpTrafficTotals> {
+  const all = (await Promise.all(
+    processes.map((each) => each.ask({ type: 'traffic' })),
+  )) as TcpTrafficTotals[];
   return all.reduce(
     (sum, each) => ({
       requests: sum.requests + each.requests,

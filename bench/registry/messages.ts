@@ -13,14 +13,14 @@ export type GeneratorCommand =
   | { readonly type: 'seen' };
 
 /** Bytes as TCP carries them, without its headers. */
-export interface Traffic {
+export interface TcpTrafficTotals {
   readonly requests: number;
   readonly sentBytes: number;
   readonly receivedBytes: number;
 }
 
 /** A version of an instance and when it was made or seen, on the clock that all processes share. */
-export interface TimedVersion {
+export interface TimestampedInstanceVersion {
   readonly index: number;
   readonly version: number;
   readonly atUs: number;
@@ -34,7 +34,7 @@ export interface ListedInstance {
 
 /** A watcher's observations: its initial list, the changes, and its current list. */
 export interface WatcherObservations {
-  readonly moments: readonly TimedVersion[];
+  readonly moments: readonly TimestampedInstanceVersion[];
   /** When its stream was last opened. */
   readonly openedUs: number;
   /** The number of views identical to their predecessor. */
@@ -44,7 +44,7 @@ export interface WatcherObservations {
 }
 
 /** Revision statistics for the streams of all watchers in a process. */
-export interface StreamCount {
+export interface WatchRevisionCounts {
   readonly changes: number;
   /** Changes whose revision does not directly follow the previous one, across resumed streams. */
   readonly outOfOrder: number;
@@ -57,7 +57,7 @@ export interface StreamCount {
 export interface ObservationsResponse {
   readonly watchers: readonly WatcherObservations[];
   /** Undefined if the streams are not inspected. */
-  readonly streams: StreamCount | undefined;
+  readonly streams: WatchRevisionCounts | undefined;
 }
 
 /** CLOCK_MONOTONIC, which is the same in every process of a machine. */
@@ -66,7 +66,7 @@ export function nowUs(): number {
 }
 
 /** Handles the benchmark's commands until it exits. */
-export function serveCommands(handle: (order: GeneratorCommand) => unknown): void {
+export function handleLoadGeneratorCommands(handle: (order: GeneratorCommand) => unknown): void {
   process.on('message', async ({ number, order }: { number: number; order: GeneratorCommand }) => {
     const answer = await handle(order);
     process.send?.({ number, answer });

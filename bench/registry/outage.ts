@@ -1,10 +1,15 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { limits } from 'holdfast/registry';
-import { type Candidate, startHoldfast, startRegistry } from './candidates.ts';
-import type { Load } from './load.ts';
-import { nowUs, type ObservationsResponse, type StreamCount } from './messages.ts';
-import { makeChanges, sizes, watchers } from './phases.ts';
-import { checkWatchers, isExact, type Outage, type Verdict } from './verdict.ts';
+import { type RegistryCandidate, startHoldfastRegistryCandidate, startRegistry } from './candidates.ts';
+import type { RegistryLoad } from './load.ts';
+import { nowUs, type ObservationsResponse, type WatchRevisionCounts } from './messages.ts';
+import { generateInstanceChanges, registryInstanceCounts, registryWatcherCount } from './phases.ts';
+import {
+  checkWatchers,
+  hasNoWatcherErrors,
+  type RegistryOutage,
+  type WatcherAccuracyReport,
+} from './verdict.ts';
 
 const beforeMs = 5_000;
 const afterMs = 12_000;
@@ -13,8 +18,8 @@ const changesPerS = 10;
 const exactMsMax = 40_000;
 
 export interface RecoveryResults {
-  readonly verdict: Verdict;
-  readonly streams: StreamCount;
+  readonly verdict: WatcherAccuracyReport;
+  readonly streams: WatchRevisionCounts;
   readonly killedUs: number;
   /** When the last watcher or instance reconnected to the registry. */
   readonly allBackUs: number;
@@ -27,15 +32,15 @@ export interface RecoveryResults {
 }
 
 /** Ten changes a second; the registry is killed in the middle of them and started again at its port. */
-export async function killAndRestart(): Promise<RecoveryResults> {
-  const candidate = await startHoldfast();
+export async function measureRegistryRecovery(): Promise<RecoveryResults> {
+  const candidate = await startHoldfastRegistryCandidate();
   const { load } = candidate;
   let { server } = candidate;
   try {
-    await load.announce(sizes.at(-1) as number);
-    await load.watch(watchers);
+    await load.announce(registryInstanceCounts.at(-1) as number);
+    await load.watch(registryWatcherCount);
     // Use one schedule of changes, so that each instance's changes stay spaced apart.
-    const changing = makeChanges(load, changesPerS, beforeMs + afterMs);
+    const changing = generateInstanceChanges(load, changesPerS, beforeMs + afterMs);
     await pass(beforeMs);
     const fromUs = nowUs();
     await server.stop();
@@ -56,7 +61,7 @@ export async function killAndRestart(): Promise<RecoveryResults> {
 }
 
 /** Returns when each instance was listed again. One that noticed no failure has renewed by then. */
-async function listedAgain(load: Load, backUs: number): Promise<ReadonlyMap<number, number>> {
+async function listedAgain(load: RegistryLoad, backUs: number): Promise<ReadonlyMap<number, number>> {
   const renewedUs = backUs + (limits.renewMsMax + limits.requestTimeoutMs) * 1_000;
   const all = await load.listed();
   return new Map(
@@ -71,8 +76,8 @@ const settleMs = Math.max(
 );
 
 async function untilExact(
-  { load }: Candidate,
-  outage: Outage,
+  { load }: RegistryCandidate,
+  outage: RegistryOutage,
 ): Promise<Pick<RecoveryResults, 'verdict' | 'streams'> & { readonly openedUs: number }> {
   const made = await load.made();
   const startedMs = performance.now();
@@ -84,7 +89,7 @@ async function untilExact(
       responses.flatMap((response) => response.watchers),
       outage,
     );
-    if (!isExact(verdict) && performance.now() - startedMs < exactMsMax) continue;
+    if (!hasNoWatcherErrors(verdict) && performance.now() - startedMs < exactMsMax) continue;
     const streams = { changes: 0, outOfOrder: 0, expired: 0, unexplained: 0 };
     for (const { streams: own } of responses) {
       streams.changes += own?.changes ?? 0;

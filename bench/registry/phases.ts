@@ -1,61 +1,64 @@
 import { setTimeout as pass } from 'node:timers/promises';
-import type { Child } from '../measure/child.ts';
-import type { Candidate } from './candidates.ts';
-import type { Load } from './load.ts';
-import { nowUs, type Traffic } from './messages.ts';
-import { checkWatchers, type Latency, type Verdict } from './verdict.ts';
+import type { MeasuredProcess } from '../measure/child.ts';
+import type { RegistryCandidate } from './candidates.ts';
+import type { RegistryLoad } from './load.ts';
+import { nowUs, type TcpTrafficTotals } from './messages.ts';
+import { type ChangePropagationLatency, checkWatchers, type WatcherAccuracyReport } from './verdict.ts';
 
-export const rounds = 3;
-export const sizes = [250, 500, 1_000] as const;
-export const watchers = 50;
+export const registryRoundCount = 3;
+export const registryInstanceCounts = [250, 500, 1_000] as const;
+export const registryWatcherCount = 50;
 /** The target rate, and one high enough to separate the cost of a change from the idle cost. */
-export const rates = [10, 100] as const;
-export const windowMs = 8_000;
+export const changeRatesPerS = [10, 100] as const;
+export const measurementWindowMs = 8_000;
 /** The minimum interval between an instance's changes, which is longer than an outage here. */
 const betweenOwnChangesS = 4;
 /** Time for the last change to reach the watchers. */
 const arriveMs = 500;
 
 /** The cost of heartbeats per second, over one window. `cpuShare` is a share of one core. */
-export interface Heartbeats {
+export interface HeartbeatCost {
   readonly instances: number;
   readonly requests: number;
   readonly bytes: number;
   readonly cpuShare: number;
 }
 
-export interface Changes {
+export interface ChangePropagationCost {
   readonly perS: number;
   readonly cpuShare: number;
   /** The CPU share of all watcher processes. */
   readonly watchersCpuShare: number;
   readonly bytesPerWatcherAndChange: number;
-  readonly latencies: readonly Latency[];
+  readonly latencies: readonly ChangePropagationLatency[];
 }
 
-export interface RegistryFigures {
-  readonly heartbeats: readonly Heartbeats[];
+export interface RegistryMeasurements {
+  readonly heartbeats: readonly HeartbeatCost[];
   /** The idle cost, with all instances and watchers connected and no changes. */
   readonly quiet: { readonly cpuShare: number; readonly bytesPerWatcherAndS: number };
-  readonly changes: readonly Changes[];
+  readonly changes: readonly ChangePropagationCost[];
   readonly memoryMib: number;
-  readonly verdict: Verdict;
+  readonly verdict: WatcherAccuracyReport;
 }
 
-export async function measure({ server, load }: Candidate): Promise<RegistryFigures> {
-  const heartbeats: Heartbeats[] = [];
-  for (const size of sizes) {
+export async function measureRegistryCandidate({
+  server,
+  load,
+}: RegistryCandidate): Promise<RegistryMeasurements> {
+  const heartbeats: HeartbeatCost[] = [];
+  for (const size of registryInstanceCounts) {
     await load.announce(size);
     heartbeats.push(await measureHeartbeats(server, load));
   }
-  await load.watch(watchers);
-  const quiet = await measureWindow(server, load, () => pass(windowMs));
-  const bytesPerWatcherAndS = quiet.received / watchers / quiet.seconds;
+  await load.watch(registryWatcherCount);
+  const quiet = await measureWindow(server, load, () => pass(measurementWindowMs));
+  const bytesPerWatcherAndS = quiet.received / registryWatcherCount / quiet.seconds;
   const windows: Window[] = [];
-  for (const perS of rates) {
+  for (const perS of changeRatesPerS) {
     windows.push(
       await measureWindow(server, load, async () => {
-        await makeChanges(load, perS, windowMs);
+        await generateInstanceChanges(load, perS, measurementWindowMs);
         await pass(arriveMs);
       }),
     );
@@ -65,10 +68,11 @@ export async function measure({ server, load }: Candidate): Promise<RegistryFigu
     (await load.seen()).flatMap((answer) => answer.watchers),
   );
   const changes = windows.map((window, at) => {
-    const perS = rates[at] as number;
-    const keepAliveBytes = bytesPerWatcherAndS * watchers * window.seconds;
-    const changeBytes = (window.received - keepAliveBytes) / watchers / ((perS * windowMs) / 1_000);
-    const latencies = within(verdict.latencies, window.fromUs, window.toUs);
+    const perS = changeRatesPerS[at] as number;
+    const keepAliveBytes = bytesPerWatcherAndS * registryWatcherCount * window.seconds;
+    const changeBytes =
+      (window.received - keepAliveBytes) / registryWatcherCount / ((perS * measurementWindowMs) / 1_000);
+    const latencies = latenciesInTimeRange(verdict.latencies, window.fromUs, window.toUs);
     return { perS, ...window, bytesPerWatcherAndChange: changeBytes, latencies };
   });
   const { cpuShare } = quiet;
@@ -78,21 +82,26 @@ export async function measure({ server, load }: Candidate): Promise<RegistryFigu
   };
 }
 
-export function within(latencies: readonly Latency[], fromUs: number, toUs: number): readonly Latency[] {
+export function latenciesInTimeRange(
+  latencies: readonly ChangePropagationLatency[],
+  fromUs: number,
+  toUs: number,
+): readonly ChangePropagationLatency[] {
   return latencies.filter(({ madeUs }) => madeUs >= fromUs && madeUs <= toUs);
 }
 
-async function measureHeartbeats(server: Child, load: Load): Promise<Heartbeats> {
+async function measureHeartbeats(server: MeasuredProcess, load: RegistryLoad): Promise<HeartbeatCost> {
   // Wait out the burst of registrations, so that only renewals are measured.
   await pass(1_000);
   const before = await load.announcersTraffic();
   const cpuUs = server.cpuUs();
   const fromUs = nowUs();
-  await pass(windowMs);
+  await pass(measurementWindowMs);
   const tookUs = nowUs() - fromUs;
   const cpuShare = (server.cpuUs() - cpuUs) / tookUs;
   const after = await load.announcersTraffic();
-  const perS = (count: (traffic: Traffic) => number) => ((count(after) - count(before)) * 1e6) / tookUs;
+  const perS = (count: (traffic: TcpTrafficTotals) => number) =>
+    ((count(after) - count(before)) * 1e6) / tookUs;
   return {
     instances: load.instances,
     requests: perS(({ requests }) => requests),
@@ -110,7 +119,11 @@ interface Window {
   readonly toUs: number;
 }
 
-async function measureWindow(server: Child, load: Load, during: () => Promise<void>): Promise<Window> {
+async function measureWindow(
+  server: MeasuredProcess,
+  load: RegistryLoad,
+  during: () => Promise<void>,
+): Promise<Window> {
   const before = await load.watchersTraffic();
   const [cpuUs, watchersUs, fromUs] = [server.cpuUs(), load.watchersCpuUs(), nowUs()];
   await during();
@@ -122,7 +135,11 @@ async function measureWindow(server: Child, load: Load, during: () => Promise<vo
 }
 
 /** `perS` changes a second, by instances that take turns. */
-export async function makeChanges(load: Load, perS: number, forMs: number): Promise<void> {
+export async function generateInstanceChanges(
+  load: RegistryLoad,
+  perS: number,
+  forMs: number,
+): Promise<void> {
   const changing = Math.min(load.instances, perS * betweenOwnChangesS);
   const apart = Math.floor(load.instances / changing);
   const startedMs = performance.now();

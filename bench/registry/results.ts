@@ -1,42 +1,61 @@
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
-import { report, target } from '../measure/report.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import type { RecoveryResults } from './outage.ts';
-import { type Changes, type RegistryFigures, rates, rounds, sizes, watchers, windowMs } from './phases.ts';
-import { isExact, type Latency, type Verdict } from './verdict.ts';
+import {
+  type ChangePropagationCost,
+  changeRatesPerS,
+  measurementWindowMs,
+  type RegistryMeasurements,
+  registryInstanceCounts,
+  registryRoundCount,
+  registryWatcherCount,
+} from './phases.ts';
+import {
+  type ChangePropagationLatency,
+  hasNoWatcherErrors,
+  type WatcherAccuracyReport,
+} from './verdict.ts';
 
-type Rounds = ReadonlyMap<string, readonly RegistryFigures[]>;
+type Rounds = ReadonlyMap<string, readonly RegistryMeasurements[]>;
 
 const linearMin = 0.8;
 const linearMax = 1.2;
 
 /** `loads`: the machine's load average over a minute, before the rounds, before the kill and at the end. */
-export function write(all: Rounds, comeback: RecoveryResults, loads: readonly number[]): void {
-  const ours = all.get('holdfast') as readonly RegistryFigures[];
+export function writeRegistryReport(
+  all: Rounds,
+  comeback: RecoveryResults,
+  loads: readonly number[],
+): void {
+  const ours = all.get('holdfast') as readonly RegistryMeasurements[];
   const growth = growthOf(ours);
   const verdicts = [...ours.map(({ verdict }) => verdict), comeback.verdict];
   const wire = comeback.streams.outOfOrder + comeback.streams.unexplained;
-  report('registry', [
+  writeBenchmarkReport('registry', [
     { title: 'Heartbeats, nothing else going on', lines: heartbeatLines(all) },
-    { title: `${last(sizes)} instances, ${watchers} watchers`, lines: changeLines(all) },
+    {
+      title: `${last(registryInstanceCounts)} instances, ${registryWatcherCount} watchers`,
+      lines: changeLines(all),
+    },
     { title: 'From a change to the watchers', lines: latencyLines(all) },
     { title: 'The registry killed with -9 and started again', lines: comebackLines(comeback) },
     {
       title: 'Targets',
       lines: [
-        target(
+        formatBenchmarkTarget(
           'every watcher exact: nothing missed unless overtaken, nothing repeated, the right list',
-          verdicts.every(isExact) && wire === 0,
-          `${verdicts.filter(isExact).length} of ${verdicts.length} runs are exact`,
+          verdicts.every(hasNoWatcherErrors) && wire === 0,
+          `${verdicts.filter(hasNoWatcherErrors).length} of ${verdicts.length} runs are exact`,
         ),
-        target(
-          `requests and bytes an instance with ${last(sizes)} within a fifth of those with ${sizes[0]}`,
+        formatBenchmarkTarget(
+          `requests and bytes an instance with ${last(registryInstanceCounts)} within a fifth of those with ${registryInstanceCounts[0]}`,
           [growth.requests, growth.bytes].every((ratio) => ratio >= linearMin && ratio <= linearMax),
           `${growth.requests.toFixed(2)} and ${growth.bytes.toFixed(2)}`,
         ),
-        target(
-          `CPU an instance with ${last(sizes)} at most a fifth above that with ${sizes[0]}`,
+        formatBenchmarkTarget(
+          `CPU an instance with ${last(registryInstanceCounts)} at most a fifth above that with ${registryInstanceCounts[0]}`,
           growth.cpu <= linearMax,
           growth.cpu.toFixed(2),
         ),
@@ -47,7 +66,7 @@ export function write(all: Rounds, comeback: RecoveryResults, loads: readonly nu
 }
 
 /** What an instance costs at the largest size, over what it costs at the smallest, within a round. */
-function growthOf(ours: readonly RegistryFigures[]): { requests: number; bytes: number; cpu: number } {
+function growthOf(ours: readonly RegistryMeasurements[]): { requests: number; bytes: number; cpu: number } {
   const ratio = (of: 'requests' | 'bytes' | 'cpuShare') =>
     middle(ours, ({ heartbeats }) => {
       const [first, end] = [heartbeats[0], heartbeats.at(-1)];
@@ -64,7 +83,7 @@ function heartbeatLines(all: Rounds): string[] {
     '|---|---:|---:|---:|---:|---:|---:|---:|---:|',
   ];
   for (const [name, figures] of all) {
-    sizes.forEach((size, at) => {
+    registryInstanceCounts.forEach((size, at) => {
       const of = (field: 'requests' | 'bytes' | 'cpuShare') =>
         middle(figures, ({ heartbeats }) => heartbeats[at]?.[field] ?? Number.NaN);
       const ratio = againstEtcd(all, name, ({ heartbeats }) => heartbeats[at]?.cpuShare ?? Number.NaN);
@@ -82,7 +101,7 @@ function heartbeatLines(all: Rounds): string[] {
 function changeLines(all: Rounds): string[] {
   const head = [
     '% of a core, no changes',
-    ...rates.map((perS) => `at ${perS} changes/s`),
+    ...changeRatesPerS.map((perS) => `at ${perS} changes/s`),
     'CPU us/change',
     'bytes/watcher and change',
     'bytes/s a watcher, no changes',
@@ -92,14 +111,21 @@ function changeLines(all: Rounds): string[] {
   ];
   const lines = [`| | ${head.join(' | ')} |`, `|---|${'---:|'.repeat(head.length)}`];
   for (const [name, figures] of all) {
-    const of = (read: (figures: RegistryFigures) => number) => middle(figures, read);
+    const of = (read: (figures: RegistryMeasurements) => number) => middle(figures, read);
     const cells = [
       (of(({ quiet }) => quiet.cpuShare) * 100).toFixed(1),
-      ...rates.map((_, at) => (of(({ changes }) => windowAt(changes, at).cpuShare) * 100).toFixed(1)),
+      ...changeRatesPerS.map((_, at) =>
+        (of(({ changes }) => windowAt(changes, at).cpuShare) * 100).toFixed(1),
+      ),
       whole(of(cpuPerChangeUs)),
       whole(of(({ changes }) => last(changes).bytesPerWatcherAndChange)),
       whole(of(({ quiet }) => quiet.bytesPerWatcherAndS)),
-      whole(of(({ changes }) => (last(changes).watchersCpuShare * 1e6) / last(changes).perS / watchers)),
+      whole(
+        of(
+          ({ changes }) =>
+            (last(changes).watchersCpuShare * 1e6) / last(changes).perS / registryWatcherCount,
+        ),
+      ),
       whole(of(({ memoryMib }) => memoryMib)),
       againstEtcd(all, name, cpuPerChangeUs),
     ];
@@ -109,7 +135,7 @@ function changeLines(all: Rounds): string[] {
 }
 
 /** The server's CPU time per change above its idle cost, including delivery to all watchers. */
-function cpuPerChangeUs({ quiet, changes }: RegistryFigures): number {
+function cpuPerChangeUs({ quiet, changes }: RegistryMeasurements): number {
   const { cpuShare, perS } = last(changes);
   return ((cpuShare - quiet.cpuShare) * 1e6) / perS;
 }
@@ -117,7 +143,7 @@ function cpuPerChangeUs({ quiet, changes }: RegistryFigures): number {
 function latencyLines(all: Rounds): string[] {
   const lines = ['| | changes/s | p50 ms | p99 ms | max ms |', '|---|---:|---:|---:|---:|'];
   for (const [name, figures] of all) {
-    rates.forEach((perS, at) => {
+    changeRatesPerS.forEach((perS, at) => {
       const of = (share: number) =>
         middle(figures, ({ changes }) => quantileMs(windowAt(changes, at).latencies, share)).toFixed(1);
       lines.push(`| ${name} | ${perS} | ${of(0.5)} | ${of(0.99)} | ${of(1)} |`);
@@ -128,15 +154,15 @@ function latencyLines(all: Rounds): string[] {
 
 function comebackLines(comeback: RecoveryResults): string[] {
   const { verdict, streams, killedUs, allBackUs, awayMs, exactAfterMs, cpuMs } = comeback;
-  const isMeanwhile = ({ madeUs }: Latency) => madeUs >= killedUs && madeUs <= allBackUs;
+  const isMeanwhile = ({ madeUs }: ChangePropagationLatency) => madeUs >= killedUs && madeUs <= allBackUs;
   const meanwhile = verdict.latencies.filter(isMeanwhile);
   const otherwise = verdict.latencies.filter((latency) => !isMeanwhile(latency));
-  const spread = (latencies: readonly Latency[]) =>
+  const spread = (latencies: readonly ChangePropagationLatency[]) =>
     `p50 ${quantileMs(latencies, 0.5).toFixed(1)}, p99 ${quantileMs(latencies, 0.99).toFixed(1)}, ` +
     `max ${quantileMs(latencies, 1).toFixed(1)} ms`;
   const { changes, outOfOrder, expired, unexplained } = streams;
   return [
-    `- Verdict: ${isExact(verdict) && outOfOrder + unexplained === 0 ? 'exact' : '**not exact**'}. ` +
+    `- Verdict: ${hasNoWatcherErrors(verdict) && outOfOrder + unexplained === 0 ? 'exact' : '**not exact**'}. ` +
       `${describeVerdict(verdict)}.`,
     `- On the wire: ${whole(changes)} changes by revision, ${outOfOrder} missed or repeated, ` +
       `${unexplained} keep-alives at a revision that had not come, ${expired} leases run out.`,
@@ -151,7 +177,7 @@ function comebackLines(comeback: RecoveryResults): string[] {
   ];
 }
 
-function describeVerdict(verdict: Verdict): string {
+function describeVerdict(verdict: WatcherAccuracyReport): string {
   const { watchers: count, made, seen, missed, overtaken, repeated, invented, wrongLists } = verdict;
   return (
     `${made} changes to ${count} watchers: ${whole(seen)} seen, ${missed} missed, ` +
@@ -170,15 +196,15 @@ function method(hasPeer: boolean, loads: readonly number[]): string[] {
       ]
     : ['No peer was installed in this run: `apt-get install etcd-server` puts etcd beside ours.'];
   return [
-    `\`npm run bench -- registry\`. The registry's own process as \`holdfast up\` starts it; ${last(sizes)}`,
+    `\`npm run bench -- registry\`. The registry's own process as \`holdfast up\` starts it; ${last(registryInstanceCounts)}`,
     'instances in 4 processes, 50 watchers in 2, each instance and each watcher with a client and a',
     'connection of its own, as in a process of its own; all on loopback. Instances go through starting,',
     'ready, draining and gone, and come back with another weight, metadata and incarnation.',
-    `${rounds} rounds, each beginning with another candidate; windows of ${windowMs / 1_000} s; medians,`,
+    `${registryRoundCount} rounds, each beginning with another candidate; windows of ${measurementWindowMs / 1_000} s; medians,`,
     'and ratios within a round.',
     'Bytes are what TCP carries for its users, both ways for heartbeats, to the watchers for changes. CPU is',
     'user and system time of the server process alone, read in ticks of 10 ms. CPU a change is what',
-    `${last(rates)} changes/s add to none, delivery to ${watchers} watchers included. Latency runs from the`,
+    `${last(changeRatesPerS)} changes/s add to none, delivery to ${registryWatcherCount} watchers included. Latency runs from the`,
     "instance's call to the watcher's listener, through 25 watchers in each process: a watcher that is last",
     'there waits for the others, which it would not as a process of its own.',
     'For the verdict every change of every instance is compared with what each watcher saw, and every',
@@ -190,14 +216,14 @@ function method(hasPeer: boolean, loads: readonly number[]): string[] {
   ];
 }
 
-function againstEtcd(all: Rounds, name: string, of: (figures: RegistryFigures) => number): string {
+function againstEtcd(all: Rounds, name: string, of: (figures: RegistryMeasurements) => number): string {
   const own = all.get(name) ?? [];
   const peers = all.get('etcd');
   if (peers === undefined) return '-';
-  return median(own.map((each, round) => of(each) / of(peers[round] as RegistryFigures))).toFixed(2);
+  return median(own.map((each, round) => of(each) / of(peers[round] as RegistryMeasurements))).toFixed(2);
 }
 
-function quantileMs(latencies: readonly Latency[], share: number): number {
+function quantileMs(latencies: readonly ChangePropagationLatency[], share: number): number {
   const sorted = latencies.map(({ ms }) => ms).sort((left, right) => left - right);
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN;
 }
@@ -207,11 +233,14 @@ function etcdVersion(): string {
   return /etcd Version: (\S+)/.exec(text)?.[1] ?? 'of an unknown version';
 }
 
-const middle = (rounds: readonly RegistryFigures[], of: (figures: RegistryFigures) => number): number =>
-  median(rounds.map(of));
+const middle = (
+  rounds: readonly RegistryMeasurements[],
+  of: (figures: RegistryMeasurements) => number,
+): number => median(rounds.map(of));
 
 const last = <T>(values: readonly T[]): T => values.at(-1) as T;
 
-const windowAt = (changes: readonly Changes[], at: number): Changes => changes[at] as Changes;
+const windowAt = (changes: readonly ChangePropagationCost[], at: number): ChangePropagationCost =>
+  changes[at] as ChangePropagationCost;
 
 const whole = (value: number): string => Math.round(value).toLocaleString('en');

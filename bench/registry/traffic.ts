@@ -1,9 +1,9 @@
 import { channel } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
-import type { Traffic } from './messages.ts';
+import type { TcpTrafficTotals } from './messages.ts';
 
 /** Counts the traffic on every connection that this process opens. */
-export class TrafficCount {
+export class SocketTrafficCounter {
   requests = 0;
   #sentBytes = 0;
   #receivedBytes = 0;
@@ -21,7 +21,7 @@ export class TrafficCount {
     });
   }
 
-  read(): Traffic {
+  read(): TcpTrafficTotals {
     let [sentBytes, receivedBytes] = [this.#sentBytes, this.#receivedBytes];
     for (const socket of this.#open) {
       sentBytes += socket.bytesWritten;

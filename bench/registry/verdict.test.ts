@@ -1,16 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import type { TimedVersion, WatcherObservations } from './messages.ts';
-import { checkWatchers, isExact } from './verdict.ts';
+import type { TimestampedInstanceVersion, WatcherObservations } from './messages.ts';
+import { checkWatchers, hasNoWatcherErrors } from './verdict.ts';
 
-const moments = (...of: readonly (readonly [version: number, atMs: number])[]): TimedVersion[] =>
-  of.map(([version, atMs]) => ({ index: 7, version, atUs: atMs * 1_000 }));
+const moments = (
+  ...of: readonly (readonly [version: number, atMs: number])[]
+): TimestampedInstanceVersion[] => of.map(([version, atMs]) => ({ index: 7, version, atUs: atMs * 1_000 }));
 
 // The four versions are: ready, draining, gone and restarted.
 const made = moments([1, 0], [2, 4_000], [3, 8_000], [4, 12_000]);
 const listedUs = new Map([[7, 9_000_000]]);
 const outage = { fromUs: 7_000_000, listedUs, settleUs: 10_000_000 };
 
-function seen(of: TimedVersion[], list: WatcherObservations['list'] = [[7, 4]]): WatcherObservations {
+function seen(
+  of: TimestampedInstanceVersion[],
+  list: WatcherObservations['list'] = [[7, 4]],
+): WatcherObservations {
   return { moments: of, openedUs: 8_500_000, equalViews: 0, list };
 }
 
@@ -19,7 +23,7 @@ describe('the verdict', () => {
     const verdict = checkWatchers(made, [seen(moments([1, 5], [2, 4_003], [3, 8_004], [4, 12_005]))]);
     expect(verdict).toMatchObject({ made: 3, seen: 3, missed: 0, repeated: 0 });
     expect(verdict.latencies.map(({ ms }) => ms)).toEqual([3, 4, 5]);
-    expect(isExact(verdict)).toBe(true);
+    expect(hasNoWatcherErrors(verdict)).toBe(true);
   });
 
   it.each([
@@ -31,7 +35,7 @@ describe('the verdict', () => {
   ] as const)('counts one error of the kind %s', (what, of) => {
     const verdict = checkWatchers(made, [seen([...of], what === 'wrongLists' ? [] : [[7, 4]])]);
     expect(verdict[what]).toBe(1);
-    expect(isExact(verdict)).toBe(false);
+    expect(hasNoWatcherErrors(verdict)).toBe(false);
   });
 
   it('counts duplicate views and nonexistent instances', () => {

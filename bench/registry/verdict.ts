@@ -1,8 +1,8 @@
-import type { TimedVersion, WatcherObservations } from './messages.ts';
-import { lastVersionOfIncarnation, stateAtVersion } from './versions.ts';
+import type { TimestampedInstanceVersion, WatcherObservations } from './messages.ts';
+import { instanceStateAtVersion, lastVersionOfIncarnation } from './versions.ts';
 
 /** A registry outage, and when its clients reconnected. */
-export interface Outage {
+export interface RegistryOutage {
   readonly fromUs: number;
   /** When each instance was listed again, by index. */
   readonly listedUs: ReadonlyMap<number, number>;
@@ -14,12 +14,12 @@ export interface Outage {
 }
 
 /** The delay between a change and one watcher seeing it. */
-export interface Latency {
+export interface ChangePropagationLatency {
   readonly madeUs: number;
   readonly ms: number;
 }
 
-export interface Verdict {
+export interface WatcherAccuracyReport {
   readonly watchers: number;
   /** Changes made, and how many of them the watchers saw, added up. */
   readonly made: number;
@@ -34,17 +34,19 @@ export interface Verdict {
   readonly invented: number;
   /** Watchers whose final list differs from the latest versions of the running instances. */
   readonly wrongLists: number;
-  readonly latencies: readonly Latency[];
+  readonly latencies: readonly ChangePropagationLatency[];
 }
 
-type Sum = { -readonly [Key in keyof Verdict]: Verdict[Key] } & { readonly latencies: Latency[] };
+type Sum = { -readonly [Key in keyof WatcherAccuracyReport]: WatcherAccuracyReport[Key] } & {
+  readonly latencies: ChangePropagationLatency[];
+};
 
 /** Compares what each watcher saw with what the instances did. */
 export function checkWatchers(
-  made: readonly TimedVersion[],
+  made: readonly TimestampedInstanceVersion[],
   watchers: readonly WatcherObservations[],
-  outage?: Outage,
-): Verdict {
+  outage?: RegistryOutage,
+): WatcherAccuracyReport {
   const versionsByInstance = new Map<number, Map<number, number>>();
   for (const { index, version, atUs } of made) {
     const versions = versionsByInstance.get(index) ?? new Map<number, number>();
@@ -75,7 +77,7 @@ export function checkWatchers(
 
 function judgeInstance(
   versions: ReadonlyMap<number, number>,
-  seen: readonly TimedVersion[],
+  seen: readonly TimestampedInstanceVersion[],
   back: Comeback | undefined,
   sum: Sum,
 ): void {
@@ -109,7 +111,7 @@ interface Comeback {
 function comebackOf(
   index: number,
   { openedUs }: WatcherObservations,
-  { fromUs, listedUs, settleUs }: Outage,
+  { fromUs, listedUs, settleUs }: RegistryOutage,
 ): Comeback {
   const bothUs = Math.max(listedUs.get(index) ?? fromUs, openedUs);
   return { fromUs, bothUs, settledUs: openedUs + settleUs };
@@ -119,7 +121,7 @@ function comebackOf(
 function isOvertaken(version: number, versions: ReadonlyMap<number, number>, back: Comeback): boolean {
   const madeUs = versions.get(version) ?? Number.POSITIVE_INFINITY;
   const nextUs = versions.get(version + 1) ?? Number.POSITIVE_INFINITY;
-  const untilUs = stateAtVersion(version) === 'gone' ? back.settledUs : back.bothUs;
+  const untilUs = instanceStateAtVersion(version) === 'gone' ? back.settledUs : back.bothUs;
   return madeUs <= back.bothUs && nextUs >= back.fromUs && nextUs <= untilUs;
 }
 
@@ -138,7 +140,7 @@ function isRight(
 }
 
 /** Whether nothing was missed, repeated or invented, and every list is right. */
-export function isExact(verdict: Verdict): boolean {
+export function hasNoWatcherErrors(verdict: WatcherAccuracyReport): boolean {
   const { missed, repeated, invented, wrongLists } = verdict;
   return missed + repeated + invented + wrongLists === 0;
 }

@@ -8,13 +8,13 @@ import type { Instance, InstanceState } from 'holdfast/calls';
 const moments: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'draining', 'gone'];
 
 /** Instances start in different states, so that all kinds of change are mixed. */
-export function firstVersionOf(index: number): number {
+export function initialInstanceVersion(index: number): number {
   return index % (moments.length - 1);
 }
 
 export const serviceName = 'scaled';
 
-export function stateAtVersion(version: number): InstanceState | 'gone' {
+export function instanceStateAtVersion(version: number): InstanceState | 'gone' {
   return moments[version % moments.length] as InstanceState | 'gone';
 }
 
@@ -29,7 +29,7 @@ export function lastVersionOfIncarnation(version: number): number {
 
 /** Returns an instance's registration, of about the same size as a real service's. */
 export function registrationAtVersion(version: number, index: number, incarnation: string): Instance {
-  const moment = stateAtVersion(version);
+  const moment = instanceStateAtVersion(version);
   const life = incarnationOfVersion(version);
   return {
     id: `scaled-${String(index).padStart(4, '0')}`,
@@ -46,6 +46,6 @@ export function instanceIndexOf(id: string): number {
   return Number(id.slice(-4));
 }
 
-export function versionOf(instance: Instance): number {
+export function instanceVersionOf(instance: Instance): number {
   return Number(instance.metadata?.life) * moments.length + moments.indexOf(instance.state);
 }

@@ -1,16 +1,16 @@
 import {
+  handleLoadGeneratorCommands,
   nowUs,
-  type StreamCount,
-  serveCommands,
-  type TimedVersion,
+  type TimestampedInstanceVersion,
   type WatcherObservations,
+  type WatchRevisionCounts,
 } from './messages.ts';
-import type { TrafficCount } from './traffic.ts';
+import type { SocketTrafficCounter } from './traffic.ts';
 import { lastVersionOfIncarnation } from './versions.ts';
 
 /** Records one watcher's observations. */
 export class WatchRecorder {
-  readonly #moments: TimedVersion[] = [];
+  readonly #moments: TimestampedInstanceVersion[] = [];
   readonly #list = new Map<number, number>();
   readonly #instancesMin: number;
   readonly #complete = Promise.withResolvers<void>();
@@ -46,12 +46,12 @@ export class WatchRecorder {
 
 /** Opens watchers on the benchmark's command, each with its own client as in a service process. */
 export function serveWatchers(
-  traffic: TrafficCount,
+  traffic: SocketTrafficCounter,
   open: (sight: WatchRecorder) => void,
-  streams: () => StreamCount | undefined,
+  streams: () => WatchRevisionCounts | undefined,
 ): void {
   const sights: WatchRecorder[] = [];
-  serveCommands(async (order) => {
+  handleLoadGeneratorCommands(async (order) => {
     switch (order.type) {
       case 'watch': {
         const added = Array.from({ length: order.count }, () => new WatchRecorder(order.instances));

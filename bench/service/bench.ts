@@ -1,9 +1,9 @@
 import path from 'node:path';
-import { type Child, startChild } from '../measure/child.ts';
-import { roundsInTurns, turnMs } from '../measure/in-turns.ts';
+import { type MeasuredProcess, startMeasuredProcess } from '../measure/child.ts';
+import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';
 import { requireProgram } from '../measure/programs.ts';
-import { report, table, target } from '../measure/report.ts';
-import { type Row, summaryRows } from '../measure/rounds.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { summaryRows, type ThroughputSummaryRow } from '../measure/rounds.ts';
 
 const route = '/echo?msg=hello';
 const warmups = 3;
@@ -13,37 +13,41 @@ const connections = 64;
 
 export async function benchService(): Promise<void> {
   requireProgram('wrk', 'wrk');
-  const servers: Record<string, Child> = {
-    fastify: await startChild(path.join(import.meta.dirname, 'fastify.ts')),
-    holdfast: await startChild(path.join(import.meta.dirname, '../calls/servers/holdfast.ts')),
+  const servers: Record<string, MeasuredProcess> = {
+    fastify: await startMeasuredProcess(path.join(import.meta.dirname, 'fastify.ts')),
+    holdfast: await startMeasuredProcess(path.join(import.meta.dirname, '../calls/servers/holdfast.ts')),
   };
   try {
-    await roundsInTurns(servers, warmups, route, { connections, seconds });
-    const samples = await roundsInTurns(servers, rounds, route, { connections, seconds });
+    await runInterleavedRounds(servers, warmups, route, { connections, seconds });
+    const samples = await runInterleavedRounds(servers, rounds, route, { connections, seconds });
     write(summaryRows(samples, 'fastify'), servers);
   } finally {
     await Promise.all(Object.values(servers).map((server) => server.stop()));
   }
 }
 
-function write(all: Row[], servers: Readonly<Record<string, Child>>): void {
-  const ours = all.find((row) => row.name === 'holdfast') as Row;
+function write(all: ThroughputSummaryRow[], servers: Readonly<Record<string, MeasuredProcess>>): void {
+  const ours = all.find((row) => row.name === 'holdfast') as ThroughputSummaryRow;
   const memory = Object.entries(servers).map(
     ([name, server]) => `${name} ${server.memoryMib().toFixed(0)} MiB`,
   );
-  report('service', [
-    { title: 'GET /echo?msg=hello', lines: table(all, 'fastify') },
+  writeBenchmarkReport('service', [
+    { title: 'GET /echo?msg=hello', lines: formatThroughputTable(all, 'fastify') },
     {
       title: 'Targets',
       lines: [
-        target('the echo route at least 0.9 of bare Fastify', ours.ratio >= 0.9, ours.ratio.toFixed(2)),
+        formatBenchmarkTarget(
+          'the echo route at least 0.9 of bare Fastify',
+          ours.ratio >= 0.9,
+          ours.ratio.toFixed(2),
+        ),
       ],
     },
     {
       title: 'Method',
       lines: [
         '`npm run bench -- service`. Each server is a process of its own, with logging off. wrk loads them',
-        `in turns of ${turnMs} ms over ${connections} connections, for ${seconds} s each in a round.`,
+        `in turns of ${interleavedLoadSliceMs} ms over ${connections} connections, for ${seconds} s each in a round.`,
         `Medians of ${rounds} rounds after ${warmups} of warm-up; ratios within a round. CPU is the`,
         "server's user and system time per request. Holdfast is service A of the `echo` system as it ships,",
         'with limits, request context, metrics, and one port for HTTP and gRPC.',

@@ -6,21 +6,21 @@ import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { must } from 'holdfast/std';
-import { report, target } from '../measure/report.ts';
-import { inRounds, median, summaryRows } from '../measure/rounds.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { median, runBenchmarkRounds, summaryRows } from '../measure/rounds.ts';
 import { customerCount } from './customers.ts';
 import type { OverloadResult } from './overload.ts';
 import {
   cpuUsOfAll,
   measureOrders,
   memoryMibOfAll,
-  type Shop,
+  type RunningShop,
   type ShopLocation,
-  type ShopSample,
-  startPeer,
+  type ShopThroughputSample,
+  startComparisonShop,
   startPostgres,
-  startServed,
-  startUp,
+  startShopWithServe,
+  startShopWithUp,
 } from './shops.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
@@ -32,14 +32,14 @@ const overloadS = 10;
 const buyerCount = 200;
 const metricsToken = randomUUID();
 
-const starters: Readonly<Record<string, (place: ShopLocation) => Promise<Shop>>> = {
-  'by hand': (place) => startPeer(place, 'by-hand'),
-  DBOS: (place) => startPeer(place, 'dbos'),
-  serve: (place) => startServed(place, { HOLDFAST_METRICS_TOKEN: metricsToken }),
-  up: startUp,
+const starters: Readonly<Record<string, (place: ShopLocation) => Promise<RunningShop>>> = {
+  'by hand': (place) => startComparisonShop(place, 'by-hand'),
+  DBOS: (place) => startComparisonShop(place, 'dbos'),
+  serve: (place) => startShopWithServe(place, { HOLDFAST_METRICS_TOKEN: metricsToken }),
+  up: startShopWithUp,
 };
 
-type Samples = ReadonlyMap<string, readonly ShopSample[]>;
+type Samples = ReadonlyMap<string, readonly ShopThroughputSample[]>;
 
 interface Idle {
   readonly memoryMib: number;
@@ -52,11 +52,11 @@ export async function benchShop(): Promise<void> {
   const folder = stack.use(fs.mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-bench-shop-'))).path;
   const postgres = stack.adopt(await startPostgres(), (cluster) => cluster.remove());
 
-  const shops = new Map<string, Shop>();
+  const shops = new Map<string, RunningShop>();
   for (const [name, start] of Object.entries(starters)) {
     shops.set(name, stack.use(await start({ folder, postgres, name: `shop_${shops.size}` })));
   }
-  const shopOf = (name: string): Shop => must(shops.get(name), 'a shop');
+  const shopOf = (name: string): RunningShop => must(shops.get(name), 'a shop');
   const idle = await measureIdle(shops);
 
   const served = shopOf('serve');
@@ -64,7 +64,7 @@ export async function benchShop(): Promise<void> {
   const retryCount = await retriesOf(served);
 
   for (const shop of shops.values()) await shop.customers.order(warmUpOrders);
-  const samples = await inRounds([...shops.keys()], rounds, (name) =>
+  const samples = await runBenchmarkRounds([...shops.keys()], rounds, (name) =>
     measureOrders(shopOf(name), ordersPerRound, postgres),
   );
 
@@ -84,7 +84,7 @@ export async function benchShop(): Promise<void> {
     `- Of ${buyerCount} simultaneous buyers of one item, ${statusText(Object.fromEntries(buyersByStatus))}.`,
     `- Of ${overload.sentCount} orders in ${overloadS} s, ${statusText(overload.countByStatus)}.`,
   ];
-  report('shop', [
+  writeBenchmarkReport('shop', [
     { title: 'An order on PostgreSQL', lines: ordersTable(samples, idle) },
     { title: '`serve` when it is new, and under pressure', lines: pressure },
     { title: 'Targets', lines: targets(samples, must(idle.get('serve'), 'serve'), retryCount, goodShare) },
@@ -92,12 +92,12 @@ export async function benchShop(): Promise<void> {
   ]);
 }
 
-async function measureIdle(shops: ReadonlyMap<string, Shop>): Promise<ReadonlyMap<string, Idle>> {
+async function measureIdle(shops: ReadonlyMap<string, RunningShop>): Promise<ReadonlyMap<string, Idle>> {
   await setTimeout(1_000 * idleS.before);
   const beforeUs = new Map([...shops].map(([name, { pids }]) => [name, cpuUsOfAll(pids)]));
   await setTimeout(1_000 * idleS.measured);
 
-  const idleOf = (name: string, { pids }: Shop): Idle => ({
+  const idleOf = (name: string, { pids }: RunningShop): Idle => ({
     memoryMib: memoryMibOfAll(pids),
     cpuShare: (cpuUsOfAll(pids) - (beforeUs.get(name) ?? 0)) / (1e6 * idleS.measured),
   });
@@ -105,7 +105,7 @@ async function measureIdle(shops: ReadonlyMap<string, Shop>): Promise<ReadonlyMa
 }
 
 /** Nothing else fails here, so every retry is for a serialization failure. */
-async function retriesOf({ port }: Shop): Promise<number> {
+async function retriesOf({ port }: RunningShop): Promise<number> {
   const headers = { authorization: `Bearer ${metricsToken}` };
   const text = await (await fetch(`http://127.0.0.1:${port}/metrics`, { headers })).text();
   const counts = [...text.matchAll(/^holdfast_db_retries_total\S* (\d+)$/gm)].map(([, count]) =>
@@ -115,7 +115,7 @@ async function retriesOf({ port }: Shop): Promise<number> {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-async function overloadOf({ port }: Shop, perS: number): Promise<OverloadResult> {
+async function overloadOf({ port }: RunningShop, perS: number): Promise<OverloadResult> {
   const args = [path.join(import.meta.dirname, 'overload.ts'), ...[port, perS, overloadS].map(String)];
   return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout);
 }
@@ -149,21 +149,29 @@ function ordersTable(samples: Samples, idle: ReadonlyMap<string, Idle>): string[
 function targets(samples: Samples, idle: Idle, retryCount: number, goodShare: number): string[] {
   const atLeast = (name: string, peer: string, ratioMin: number): string => {
     const ratio = ratioOf(samples, name, peer);
-    return target(`\`${name}\` at least ${ratioMin} times ${peer}`, ratio >= ratioMin, ratio.toFixed(2));
+    return formatBenchmarkTarget(
+      `\`${name}\` at least ${ratioMin} times ${peer}`,
+      ratio >= ratioMin,
+      ratio.toFixed(2),
+    );
   };
   const failures = `at most 20 serialization failures in the first ${firstOrders} orders of \`serve\``;
   return [
     atLeast('serve', 'DBOS', 2.5),
     atLeast('serve', 'by hand', 1),
     atLeast('up', 'DBOS', 1.3),
-    target('`serve` idles in 200 MiB', idle.memoryMib <= 200, idle.memoryMib.toFixed(0)),
-    target(
+    formatBenchmarkTarget('`serve` idles in 200 MiB', idle.memoryMib <= 200, idle.memoryMib.toFixed(0)),
+    formatBenchmarkTarget(
       '`serve` idles at 2 % of a core',
       idle.cpuShare <= 0.02,
       `${(100 * idle.cpuShare).toFixed(1)} %`,
     ),
-    target(failures, retryCount <= 20, String(retryCount)),
-    target('at ten times its capacity, 0.7 of its peak succeeds', goodShare >= 0.7, goodShare.toFixed(2)),
+    formatBenchmarkTarget(failures, retryCount <= 20, String(retryCount)),
+    formatBenchmarkTarget(
+      'at ten times its capacity, 0.7 of its peak succeeds',
+      goodShare >= 0.7,
+      goodShare.toFixed(2),
+    ),
   ];
 }
 

@@ -5,7 +5,7 @@ import { Pool } from 'undici';
 export const customerCount = 32;
 
 /** The clients of one shop. */
-export class Customers implements AsyncDisposable {
+export class ShopLoadClients implements AsyncDisposable {
   readonly #pool: Pool;
 
   constructor(port: number) {

@@ -5,9 +5,16 @@ import { setTimeout } from 'node:timers/promises';
 import { type DatabasePlace, openDatabase, sql } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { must } from 'holdfast/std';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Row, summaryRows } from '../measure/rounds.ts';
-import { measureOrders, type Shop, type ShopLocation, startPostgres, startUp, urlOf } from './shops.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { runBenchmarkRounds, summaryRows, type ThroughputSummaryRow } from '../measure/rounds.ts';
+import {
+  measureOrders,
+  type RunningShop,
+  type ShopLocation,
+  shopDatabaseUrlOf,
+  startPostgres,
+  startShopWithUp,
+} from './shops.ts';
 
 type Engine = 'SQLite' | 'PostgreSQL';
 
@@ -40,46 +47,49 @@ const fills = {
 /** Compares a shop that has stored a million orders with one that has stored few. */
 export async function benchShopGrowth(): Promise<void> {
   using folder = fs.mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-bench-shop-'));
-  const results: [Engine, Row[]][] = [];
+  const results: [Engine, ThroughputSummaryRow[]][] = [];
   for (const engine of ['SQLite', 'PostgreSQL'] as const) {
     results.push([engine, await compare(engine, folder.path)]);
   }
   const targets = results.map(([engine, measured]) => {
     const ratio = measured.at(-1)?.ratio ?? Number.NaN;
     const text = `on ${engine}, at least ${ratioMin} of the throughput with ${large}`;
-    return target(text, ratio >= ratioMin, ratio.toFixed(2));
+    return formatBenchmarkTarget(text, ratio >= ratioMin, ratio.toFixed(2));
   });
-  report('shop-growth', [
-    ...results.map(([engine, measured]) => ({ title: engine, lines: table(measured, small) })),
+  writeBenchmarkReport('shop-growth', [
+    ...results.map(([engine, measured]) => ({
+      title: engine,
+      lines: formatThroughputTable(measured, small),
+    })),
     { title: 'Targets', lines: targets },
     { title: 'Method', lines: method },
   ]);
 }
 
-async function compare(engine: Engine, folder: string): Promise<Row[]> {
+async function compare(engine: Engine, folder: string): Promise<ThroughputSummaryRow[]> {
   await using stack = new AsyncDisposableStack();
   const postgres = engine === 'SQLite' ? undefined : await startPostgres();
   stack.defer(() => postgres?.remove());
 
-  const shops = new Map<string, Shop>();
+  const shops = new Map<string, RunningShop>();
   for (const [name, size] of Object.entries(sizes)) {
     const place = { folder, postgres, name: `shop_${size}` };
-    const shop = stack.use(await startUp(place));
+    const shop = stack.use(await startShopWithUp(place));
     shops.set(name, shop);
     await fill(shop, place, size);
   }
 
   const measure = (name: string) =>
     measureOrders(must(shops.get(name), 'a shop'), ordersPerRound, postgres);
-  return summaryRows(await inRounds([small, large], rounds, measure), small);
+  return summaryRows(await runBenchmarkRounds([small, large], rounds, measure), small);
 }
 
-async function fill(shop: Shop, place: ShopLocation, size: number): Promise<void> {
+async function fill(shop: RunningShop, place: ShopLocation, size: number): Promise<void> {
   const engine: Engine = place.postgres === undefined ? 'SQLite' : 'PostgreSQL';
   const placeOf = (service: string): DatabasePlace =>
     engine === 'SQLite'
       ? { file: `${shop.dataFolder}/data/${service}/${service}.sqlite` }
-      : { url: urlOf(place, service) };
+      : { url: shopDatabaseUrlOf(place, service) };
   const open = (service: string) =>
     openDatabase(placeOf(service), { host: nodeHost({ faultsAllowed: false }) });
   const id = engine === 'SQLite' ? 'lower(hex(randomblob(16)))' : 'md5(random()::text)';

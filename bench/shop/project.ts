@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { freePorts } from '../measure/ports.ts';
 
-export const root = path.resolve(import.meta.dirname, '../..');
+export const checkoutRootFolder = path.resolve(import.meta.dirname, '../..');
 
 export interface ShopProject {
   readonly folder: string;
@@ -16,11 +16,11 @@ export async function writeProject(
   urlOf?: (service: string) => string,
 ): Promise<ShopProject> {
   const folder = fs.mkdtempSync(path.join(parent, 'shop-'));
-  fs.cpSync(path.join(root, 'templates'), folder, { recursive: true });
+  fs.cpSync(path.join(checkoutRootFolder, 'templates'), folder, { recursive: true });
   fs.writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
   fs.mkdirSync(path.join(folder, 'node_modules'));
-  fs.symlinkSync(root, path.join(folder, 'node_modules/holdfast'));
-  fs.symlinkSync(path.join(root, 'node_modules/zod'), path.join(folder, 'node_modules/zod'));
+  fs.symlinkSync(checkoutRootFolder, path.join(folder, 'node_modules/holdfast'));
+  fs.symlinkSync(path.join(checkoutRootFolder, 'node_modules/zod'), path.join(folder, 'node_modules/zod'));
 
   const ports = await freePorts(4);
   const [gateway, registry, collector, console] = ports.map((port) => ({ port }));

@@ -3,17 +3,17 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { PostgresCluster } from 'holdfast/database/testing/postgres';
-import { cpuUsOf, measurableChild, memoryMibOf, startChild } from '../measure/child.ts';
-import type { Sample } from '../measure/rounds.ts';
+import { cpuUsOf, memoryMibOf, startMeasuredProcess, toMeasuredProcess } from '../measure/child.ts';
+import type { ThroughputSample } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
-import { Customers } from './customers.ts';
-import { root, writeProject } from './project.ts';
+import { ShopLoadClients } from './customers.ts';
+import { checkoutRootFolder, writeProject } from './project.ts';
 
 /** One implementation of the shop, running. */
-export interface Shop extends AsyncDisposable {
+export interface RunningShop extends AsyncDisposable {
   readonly port: number;
   readonly pids: readonly number[];
-  readonly customers: Customers;
+  readonly customers: ShopLoadClients;
   /** The data folder of a shop under `up`. */
   readonly dataFolder?: string;
 }
@@ -36,16 +36,16 @@ export async function startPostgres(): Promise<PostgresCluster> {
   return postgres;
 }
 
-export const urlOf = ({ postgres, name }: ShopLocation, service = 'all'): string =>
+export const shopDatabaseUrlOf = ({ postgres, name }: ShopLocation, service = 'all'): string =>
   `postgres://postgres@${postgres?.primary.name}/${name}_${service}`;
 
 async function createDatabase(place: ShopLocation, service = 'all'): Promise<string> {
   await place.postgres?.primary.ask(`CREATE DATABASE ${place.name}_${service}`);
-  return urlOf(place, service);
+  return shopDatabaseUrlOf(place, service);
 }
 
-function shopAt(port: number, pids: readonly number[], stop: () => Promise<unknown>): Shop {
-  const customers = new Customers(port);
+function shopAt(port: number, pids: readonly number[], stop: () => Promise<unknown>): RunningShop {
+  const customers = new ShopLoadClients(port);
   const dispose = async (): Promise<void> => {
     await customers[Symbol.asyncDispose]();
     await stop();
@@ -54,10 +54,13 @@ function shopAt(port: number, pids: readonly number[], stop: () => Promise<unkno
 }
 
 /** Runs `holdfast serve`. Its log goes to a file, as a platform's would go to a pipe. */
-export async function startServed(place: ShopLocation, env: NodeJS.ProcessEnv = {}): Promise<Shop> {
+export async function startShopWithServe(
+  place: ShopLocation,
+  env: NodeJS.ProcessEnv = {},
+): Promise<RunningShop> {
   const { folder, port } = await writeProject(place.folder);
   const log = fs.openSync(path.join(folder, 'serve.log'), 'w');
-  const child = spawn(process.execPath, [path.join(root, 'src/cli/bin.mjs'), 'serve'], {
+  const child = spawn(process.execPath, [path.join(checkoutRootFolder, 'src/cli/bin.mjs'), 'serve'], {
     cwd: folder,
     env: { ...process.env, DATABASE_URL: await createDatabase(place), ...env },
     stdio: ['ignore', log, 'inherit'],
@@ -73,18 +76,18 @@ export async function startServed(place: ShopLocation, env: NodeJS.ProcessEnv = 
     if (child.exitCode !== null) throw new Error(fs.readFileSync(path.join(folder, 'serve.log'), 'utf8'));
     await setTimeout(100);
   }
-  const { pid, stop } = measurableChild(child, port);
+  const { pid, stop } = toMeasuredProcess(child, port);
   return shopAt(port, [pid], stop);
 }
 
 /** Runs `holdfast up`, with a database for each service. */
-export async function startUp(place: ShopLocation): Promise<Shop> {
+export async function startShopWithUp(place: ShopLocation): Promise<RunningShop> {
   for (const service of ['orders', 'payments', 'mail']) await createDatabase(place, service);
   const { folder, port } = await writeProject(
     place.folder,
-    place.postgres && ((service) => urlOf(place, service)),
+    place.postgres && ((service) => shopDatabaseUrlOf(place, service)),
   );
-  const started = Promise.withResolvers<Shop>();
+  const started = Promise.withResolvers<RunningShop>();
   const released = Promise.withResolvers<void>();
 
   const ended = withTopology(
@@ -97,29 +100,34 @@ export async function startUp(place: ShopLocation): Promise<Shop> {
       started.resolve({ ...shopAt(port, [pid, ...rows.map((row) => row.pid)], stop), dataFolder });
       return released.promise;
     },
-    root,
+    checkoutRootFolder,
     folder,
   );
   ended.catch(started.reject);
   return started.promise;
 }
 
-export async function startPeer(place: ShopLocation, program: 'by-hand' | 'dbos'): Promise<Shop> {
+export async function startComparisonShop(
+  place: ShopLocation,
+  program: 'by-hand' | 'dbos',
+): Promise<RunningShop> {
   const file = path.join(import.meta.dirname, 'peers', `${program}.ts`);
-  const { port, pid, stop } = await startChild(file, [], { DATABASE_URL: await createDatabase(place) });
+  const { port, pid, stop } = await startMeasuredProcess(file, [], {
+    DATABASE_URL: await createDatabase(place),
+  });
   return shopAt(port, [pid], stop);
 }
 
-export interface ShopSample extends Sample {
+export interface ShopThroughputSample extends ThroughputSample {
   /** The part of the CPU time per order that PostgreSQL takes. */
   readonly postgresCpuUs: number;
 }
 
 export async function measureOrders(
-  shop: Shop,
+  shop: RunningShop,
   count: number,
   postgres: PostgresCluster | undefined,
-): Promise<ShopSample> {
+): Promise<ShopThroughputSample> {
   const startMs = performance.now();
   const ownBeforeUs = cpuUsOfAll(shop.pids);
   const postgresBeforeUs = cpuUsOfPostgres(postgres);

@@ -4,8 +4,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { SimulationFailure, simulate } from 'holdfast/simulate';
-import { exploreApp, gallery } from '../../simulations/gallery/gallery.ts';
-import { report, target } from '../measure/report.ts';
+import { buggyExampleApps, exploreApp } from '../../simulations/gallery/gallery.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 
 const seeds = 60;
 const heapSampleMs = 3_000;
@@ -20,7 +20,7 @@ interface Measured {
 /** How fast exploration finds bugs and covers a service, and how fast random seeds run. */
 export async function benchSimulate(): Promise<void> {
   const parts = [await findBugs(), await exploreWideService(), playSeeds()];
-  report('simulate', [
+  writeBenchmarkReport('simulate', [
     ...parts,
     { title: 'Targets', lines: parts.flatMap(({ targets }) => targets) },
     { title: 'Method', lines: method },
@@ -31,7 +31,7 @@ async function findBugs(): Promise<Measured> {
   const lines = ['| application | found | CPU, s |', '|---|---|---:|'];
   const times: number[] = [];
 
-  for (const app of gallery) {
+  for (const app of buggyExampleApps) {
     const before = process.cpuUsage();
     const postgres = 'needsPostgres' in app ? postgresUrl : undefined;
     const isFound = await exploreApp(app.name, { isFixed: false, postgres }).then(
@@ -45,7 +45,9 @@ async function findBugs(): Promise<Measured> {
   }
 
   const medianS = times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0;
-  const targets = [target('the median bug within 5 s of CPU', medianS <= 5, medianS.toFixed(1))];
+  const targets = [
+    formatBenchmarkTarget('the median bug within 5 s of CPU', medianS <= 5, medianS.toFixed(1)),
+  ];
   return { title: 'The gallery, without scenarios', lines, targets };
 }
 
@@ -75,8 +77,16 @@ async function exploreWideService(): Promise<Measured> {
       `| ${figures.join(' | ')} |`,
     ],
     targets: [
-      target('20 operations within 120 s', elapsedS <= 120 && reached.length === 20, elapsedS.toFixed(0)),
-      target('live heap of the second half / the first at most 1.25', growth <= 1.25, growth.toFixed(2)),
+      formatBenchmarkTarget(
+        '20 operations within 120 s',
+        elapsedS <= 120 && reached.length === 20,
+        elapsedS.toFixed(0),
+      ),
+      formatBenchmarkTarget(
+        'live heap of the second half / the first at most 1.25',
+        growth <= 1.25,
+        growth.toFixed(2),
+      ),
     ],
   };
 }
@@ -96,7 +106,13 @@ function playSeeds(): Measured {
 
     if (releasedPerS === undefined || engine !== 'SQLite') continue;
     const ratio = perS / releasedPerS;
-    targets.push(target('seeds/s on SQLite / that of 0.3.0 at least 1.7', ratio >= 1.7, ratio.toFixed(2)));
+    targets.push(
+      formatBenchmarkTarget(
+        'seeds/s on SQLite / that of 0.3.0 at least 1.7',
+        ratio >= 1.7,
+        ratio.toFixed(2),
+      ),
+    );
   }
   return { title: "Random seeds of the shop's scenario", lines, targets };
 }

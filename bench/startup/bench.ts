@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
-import { Stack } from '../compare/stack.ts';
+import { FrameworkProcesses } from '../compare/stack.ts';
 import { memoryMibOf } from '../measure/child.ts';
 import { runLoad } from '../measure/load.ts';
-import { report, target } from '../measure/report.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
 
@@ -46,7 +46,7 @@ function startOnce(root?: string): Promise<Run> {
 type Plain = Record<'holdfast' | 'fastify', { readonly cpuMs: number; readonly mib: number }>;
 
 async function measurePlain(): Promise<Plain> {
-  await using stack = await Stack.start('holdfast', 0);
+  await using stack = await FrameworkProcesses.start('holdfast', 0);
   const env = { ...stack.env, NODE_COMPILE_CACHE: path.resolve(import.meta.dirname, '../../.cache/bench') };
   const start = (name: string): Promise<Plain['holdfast']> =>
     runLoad(process.execPath, [path.join(import.meta.dirname, 'plain.ts'), name], undefined, env);
@@ -80,8 +80,8 @@ function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, 
     mib: median(all.map((run) => run.memory.get(instance) ?? Number.NaN)),
   }));
   const atMost = (text: string, max: number, ratio: number): string =>
-    target(`${text}: at most ${max}`, ratio <= max, ratio.toFixed(2));
-  report('startup', [
+    formatBenchmarkTarget(`${text}: at most ${max}`, ratio <= max, ratio.toFixed(2));
+  writeBenchmarkReport('startup', [
     {
       title: 'From `npm start` to all ready',
       lines: [

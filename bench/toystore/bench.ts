@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { loadCharts } from 'holdfast/telemetry';
 import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
-import { dataFolder } from '../kvs/disk.ts';
+import { createBenchDataFolder } from '../kvs/disk.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { measureFailover } from './failover.ts';
 import { measureOrders } from './orders.ts';
 import { measureProducts } from './products.ts';
-import { failoverChart, write } from './results.ts';
+import { failoverChart, writeToystoreReport } from './results.ts';
 import { startToystore } from './store.ts';
 import { profileBusiest } from './where.ts';
 
@@ -16,7 +16,7 @@ const picture = path.resolve(import.meta.dirname, '../results/toystore-failover.
 /** The toy store end to end: orders and where their time goes, products beside Fastify, and failover. */
 export async function benchToystore(): Promise<void> {
   requireProgram('wrk', 'wrk');
-  const folder = dataFolder();
+  const folder = createBenchDataFolder();
   const { orders, products } = await withStore(folder, async (store) => ({
     orders: await measureOrders(store),
     products: await measureProducts(store),
@@ -25,7 +25,7 @@ export async function benchToystore(): Promise<void> {
   const failoverMs = await withStore(folder, measureFailover);
   const { drawLineChart } = await loadCharts();
   writeFileSync(picture, drawLineChart(failoverChart(failoverMs)));
-  write({ orders, products, busiest, failoverMs, folder });
+  writeToystoreReport({ orders, products, busiest, failoverMs, folder });
 }
 
 async function withStore<Result>(

@@ -1,7 +1,7 @@
 import { until } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
-import { failovers, product } from './settings.ts';
+import { expectedCatalogProduct, failoverCount } from './settings.ts';
 
 const settledWithinMs = 30_000;
 
@@ -12,7 +12,7 @@ const settledWithinMs = 30_000;
 export async function measureFailover(store: ToystoreUnderTest): Promise<readonly number[]> {
   const tookMs: number[] = [];
   await mustSell(store);
-  while (tookMs.length < failovers) {
+  while (tookMs.length < failoverCount) {
     const leader = must(await store.leader(), 'the leader');
     const fromMs = performance.now();
     const killed = leader.kill();
@@ -28,6 +28,6 @@ export async function measureFailover(store: ToystoreUnderTest): Promise<readonl
 }
 
 async function mustSell(store: ToystoreUnderTest): Promise<void> {
-  const { status, text } = await store.order(product.name);
+  const { status, text } = await store.order(expectedCatalogProduct.name);
   if (status !== 200) throw new Error(`An order was answered ${status}: ${text}`);
 }

@@ -1,8 +1,8 @@
-import { peer } from '../calls/peers.ts';
-import { product } from './settings.ts';
+import { loadPeerLibrary } from '../calls/peers.ts';
+import { expectedCatalogProduct } from './settings.ts';
 
 // Bare Fastify, from the same package that services use, with logging off and the product in memory.
-const app = peer('fastify')();
-app.get('/products/:name', async () => ({ data: product }));
+const app = loadPeerLibrary('fastify')();
+app.get('/products/:name', async () => ({ data: expectedCatalogProduct }));
 await app.listen({ port: 0, host: '127.0.0.1' });
 console.log(`ready ${app.server.address().port}`);

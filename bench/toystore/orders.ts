@@ -2,13 +2,13 @@ import path from 'node:path';
 import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { wrk } from '../measure/programs.ts';
 import { median } from '../measure/rounds.ts';
-import { clientCounts, orderRounds, orderSeconds } from './settings.ts';
+import { clientCounts, orderRounds, orderRunSeconds } from './settings.ts';
 import { cpuTimesOf } from './store.ts';
 
-export const script = path.join(import.meta.dirname, 'orders.lua');
+export const orderWrkScriptPath = path.join(import.meta.dirname, 'orders.lua');
 
 /** The results for a number of closed-loop clients. */
-export interface OrderFigures {
+export interface OrderLoadResult {
   readonly clients: number;
   readonly perS: number;
   readonly p50Ms: number;
@@ -18,9 +18,9 @@ export interface OrderFigures {
   readonly cpuUs: ReadonlyMap<string, number>;
 }
 
-export async function measureOrders(store: ToystoreUnderTest): Promise<readonly OrderFigures[]> {
+export async function measureOrders(store: ToystoreUnderTest): Promise<readonly OrderLoadResult[]> {
   await orderFor(store, Math.max(...clientCounts));
-  const all: OrderFigures[] = [];
+  const all: OrderLoadResult[] = [];
   for (let round = 1; round <= orderRounds; round++) {
     for (const clients of clientCounts) {
       const figures = await orderFor(store, clients);
@@ -31,20 +31,20 @@ export async function measureOrders(store: ToystoreUnderTest): Promise<readonly 
   return clientCounts.map((clients) => medianOf(all.filter((each) => each.clients === clients)));
 }
 
-async function orderFor(store: ToystoreUnderTest, clients: number): Promise<OrderFigures> {
+async function orderFor(store: ToystoreUnderTest, clients: number): Promise<OrderLoadResult> {
   const before = await cpuTimesOf(store);
-  const options = { connections: clients, seconds: orderSeconds, script };
+  const options = { connections: clients, seconds: orderRunSeconds, script: orderWrkScriptPath };
   const { requests, ...told } = wrk(store.frontEnd.url, options);
-  if (requests === 0) throw new Error(`Not one order was answered within ${orderSeconds} s.`);
+  if (requests === 0) throw new Error(`Not one order was answered within ${orderRunSeconds} s.`);
   const cpuUs = [...(await cpuTimesOf(store))].map(
     ([part, us]) => [part, (us - (before.get(part) ?? 0)) / requests] as const,
   );
   return { clients, ...told, cpuUs: new Map(cpuUs) };
 }
 
-function medianOf(rounds: readonly OrderFigures[]): OrderFigures {
-  const of = (read: (figures: OrderFigures) => number): number => median(rounds.map(read));
-  const [{ clients, cpuUs }] = rounds as readonly [OrderFigures];
+function medianOf(rounds: readonly OrderLoadResult[]): OrderLoadResult {
+  const of = (read: (figures: OrderLoadResult) => number): number => median(rounds.map(read));
+  const [{ clients, cpuUs }] = rounds as readonly [OrderLoadResult];
   return {
     clients,
     perS: of(({ perS }) => perS),

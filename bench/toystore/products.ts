@@ -2,12 +2,22 @@ import path from 'node:path';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
-import { cpuUsOf, startChild } from '../measure/child.ts';
+import { cpuUsOf, startMeasuredProcess } from '../measure/child.ts';
 import { wrk } from '../measure/programs.ts';
-import { inRounds, type Row, type Sample, summaryRows } from '../measure/rounds.ts';
-import { product, readers, readRounds, readSeconds } from './settings.ts';
+import {
+  runBenchmarkRounds,
+  summaryRows,
+  type ThroughputSample,
+  type ThroughputSummaryRow,
+} from '../measure/rounds.ts';
+import {
+  expectedCatalogProduct,
+  productReadConnections,
+  productReadSeconds,
+  readRounds,
+} from './settings.ts';
 
-export const names = {
+export const productCandidateNames = {
   fastify: 'Fastify',
   cached: 'front end, cache on',
   uncached: 'front end, cache off',
@@ -19,8 +29,8 @@ interface Server {
 }
 
 /** Compares GET /products/<name> with a server that has the same JSON in memory. */
-export async function measureProducts(store: ToystoreUnderTest): Promise<readonly Row[]> {
-  const fastify = await startChild(path.join(import.meta.dirname, 'fastify.ts'));
+export async function measureProducts(store: ToystoreUnderTest): Promise<readonly ThroughputSummaryRow[]> {
+  const fastify = await startMeasuredProcess(path.join(import.meta.dirname, 'fastify.ts'));
   const uncached = new ServiceProcess('systems/toystore/front-end/main.ts', {
     env: {
       ...{ CACHE: 'off', HOLDFAST_FAULTS: 'off', CATALOG_PORT: String(store.catalog.port) },
@@ -30,25 +40,31 @@ export async function measureProducts(store: ToystoreUnderTest): Promise<readonl
   try {
     await uncached.start();
     const servers = new Map<string, Server>([
-      [names.fastify, fastify],
-      [names.cached, store.frontEnd],
-      [names.uncached, uncached],
+      [productCandidateNames.fastify, fastify],
+      [productCandidateNames.cached, store.frontEnd],
+      [productCandidateNames.uncached, uncached],
     ]);
-    const read = async (name: string): Promise<Sample> => {
+    const read = async (name: string): Promise<ThroughputSample> => {
       const { port, pid } = must(servers.get(name), 'a server');
       return readFrom(port, must(pid, 'a process'));
     };
     for (const name of servers.keys()) await read(name);
-    return summaryRows(await inRounds([...servers.keys()], readRounds, read), names.fastify);
+    return summaryRows(
+      await runBenchmarkRounds([...servers.keys()], readRounds, read),
+      productCandidateNames.fastify,
+    );
   } finally {
     await Promise.all([fastify.stop(), uncached.kill()]);
   }
 }
 
-function readFrom(port: number, pid: number): Sample {
+function readFrom(port: number, pid: number): ThroughputSample {
   const before = cpuUsOf(pid);
-  const url = `http://127.0.0.1:${port}/products/${product.name}`;
-  const { perS, requests, errors } = wrk(url, { connections: readers, seconds: readSeconds });
+  const url = `http://127.0.0.1:${port}/products/${expectedCatalogProduct.name}`;
+  const { perS, requests, errors } = wrk(url, {
+    connections: productReadConnections,
+    seconds: productReadSeconds,
+  });
   if (errors > 0) throw new Error(`${errors} requests to ${url} failed.`);
   return { perS, cpuUs: (cpuUsOf(pid) - before) / requests };
 }

@@ -1,9 +1,9 @@
 import type { LineChart } from 'holdfast/telemetry';
 import { fileSystemOf } from '../kvs/disk.ts';
-import { report, table, target } from '../measure/report.ts';
-import type { Row } from '../measure/rounds.ts';
-import type { OrderFigures } from './orders.ts';
-import { names } from './products.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import type { ThroughputSummaryRow } from '../measure/rounds.ts';
+import type { OrderLoadResult } from './orders.ts';
+import { productCandidateNames } from './products.ts';
 import * as settings from './settings.ts';
 import type { BusiestProcess } from './where.ts';
 
@@ -13,8 +13,8 @@ const functionsShown = 15;
 const partsShown = 10;
 
 export interface ToystoreResults {
-  readonly orders: readonly OrderFigures[];
-  readonly products: readonly Row[];
+  readonly orders: readonly OrderLoadResult[];
+  readonly products: readonly ThroughputSummaryRow[];
   readonly busiest: BusiestProcess;
   /** Failover times in ascending order. */
   readonly failoverMs: readonly number[];
@@ -22,9 +22,15 @@ export interface ToystoreResults {
   readonly folder: string;
 }
 
-export function write({ orders, products, busiest, failoverMs, folder }: ToystoreResults): void {
+export function writeToystoreReport({
+  orders,
+  products,
+  busiest,
+  failoverMs,
+  folder,
+}: ToystoreResults): void {
   const { part, profile } = busiest;
-  report('toystore', [
+  writeBenchmarkReport('toystore', [
     { title: 'Orders, end to end', lines: ordersTable(orders) },
     {
       title: `Where the time of the busiest process goes: the ${part}`,
@@ -34,14 +40,17 @@ export function write({ orders, products, busiest, failoverMs, folder }: Toystor
         ...sharesTable('function, by itself', profile.functions.slice(0, functionsShown)),
       ],
     },
-    { title: 'GET /products/<name>', lines: table([...products], names.fastify) },
+    {
+      title: 'GET /products/<name>',
+      lines: formatThroughputTable([...products], productCandidateNames.fastify),
+    },
     { title: 'Failover', lines: failoverLines(failoverMs) },
     { title: 'Targets', lines: targetLines(products, failoverMs) },
     { title: 'Method', lines: method(folder) },
   ]);
 }
 
-function ordersTable(orders: readonly OrderFigures[]): readonly string[] {
+function ordersTable(orders: readonly OrderLoadResult[]): readonly string[] {
   const parts = [...(orders[0]?.cpuUs.keys() ?? [])];
   const head = ['clients', 'orders/s', 'p50 ms', 'p99 ms', 'failed', ...parts.map((part) => `${part}, us`)];
   return [
@@ -106,16 +115,19 @@ export function failoverChart(sortedMs: readonly number[]): LineChart {
   };
 }
 
-function targetLines(products: readonly Row[], failoverMs: readonly number[]): readonly string[] {
-  const ratio = products.find(({ name }) => name === names.cached)?.ratio ?? Number.NaN;
+function targetLines(
+  products: readonly ThroughputSummaryRow[],
+  failoverMs: readonly number[],
+): readonly string[] {
+  const ratio = products.find(({ name }) => name === productCandidateNames.cached)?.ratio ?? Number.NaN;
   const medianMs = at(failoverMs, 0.5);
   return [
-    target(
+    formatBenchmarkTarget(
       `GET /products/<name>, cache on, at least ${productsRatioMin} of bare Fastify`,
       ratio >= productsRatioMin,
       ratio.toFixed(2),
     ),
-    target(
+    formatBenchmarkTarget(
       `failover: median below ${failoverMedianMaxMs} ms`,
       medianMs < failoverMedianMaxMs,
       `${medianMs.toFixed(0)} ms of ${failoverMs.length}`,
@@ -124,8 +136,15 @@ function targetLines(products: readonly Row[], failoverMs: readonly number[]): r
 }
 
 function method(folder: string): readonly string[] {
-  const { orderRounds, orderSeconds, profiledClients, profiledSeconds, readers, readRounds, readSeconds } =
-    settings;
+  const {
+    orderRounds,
+    orderRunSeconds: orderSeconds,
+    profiledClients,
+    profiledSeconds,
+    productReadConnections: readers,
+    readRounds,
+    productReadSeconds: readSeconds,
+  } = settings;
   return [
     '`npm run bench -- toystore`. The whole store, each part a process of its own with its defaults: front',
     'end, catalog, three order replicas; load from wrk, one thread, keep-alive connections, all on loopback',

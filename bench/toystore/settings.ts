@@ -1,15 +1,15 @@
 export const clientCounts = [5, 32, 256] as const;
 export const orderRounds = 3;
-export const orderSeconds = 4;
+export const orderRunSeconds = 4;
 
-export const readers = 64;
+export const productReadConnections = 64;
 export const readRounds = 5;
-export const readSeconds = 3;
+export const productReadSeconds = 3;
 
 export const profiledClients = 32;
 export const profiledSeconds = 8;
 
-export const failovers = 50;
+export const failoverCount = 50;
 
 /** Enough stock that no toy sells out during the measurement. */
 const pieces = 100_000_000;
@@ -25,6 +25,6 @@ const names = [
   'Twister',
   'Elephant',
 ];
-export const toys = Object.fromEntries(names.map((name) => [name, pieces]));
+export const initialToyStock = Object.fromEntries(names.map((name) => [name, pieces]));
 /** The product as the catalog returns it. */
-export const product = { name: 'Tux', price: 15.99, quantity: pieces };
+export const expectedCatalogProduct = { name: 'Tux', price: 15.99, quantity: pieces };

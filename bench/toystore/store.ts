@@ -1,7 +1,7 @@
 import { until } from 'holdfast/service/testing';
 import { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { cpuUsOf } from '../measure/child.ts';
-import { toys } from './settings.ts';
+import { initialToyStock } from './settings.ts';
 
 const leadsWithinMs = 60_000;
 
@@ -15,7 +15,10 @@ export async function startToystore(
 ): Promise<ToystoreUnderTest> {
   // The processes create their data folders in the temporary directory, which may otherwise be in memory.
   process.env.TMPDIR = folder;
-  const store = await ToystoreUnderTest.start({ toys, env: { HOLDFAST_FAULTS: 'off', ...env } });
+  const store = await ToystoreUnderTest.start({
+    toys: initialToyStock,
+    env: { HOLDFAST_FAULTS: 'off', ...env },
+  });
   const preferred = store.replicas.at(-1);
   await until(async () => (await store.leader()) === preferred, 'the last replica leads', leadsWithinMs);
   return store;

@@ -1,15 +1,15 @@
 import { globSync, mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { must } from 'holdfast/std';
-import { type Profile, readProfile } from '../measure/profile.ts';
+import { type CpuProfileSummary, readProfile } from '../measure/profile.ts';
 import { wrk } from '../measure/programs.ts';
-import { script } from './orders.ts';
+import { orderWrkScriptPath } from './orders.ts';
 import { profiledClients, profiledSeconds } from './settings.ts';
 import { cpuTimesOf, startToystore } from './store.ts';
 
 export interface BusiestProcess {
   readonly part: string;
-  readonly profile: Profile;
+  readonly profile: CpuProfileSummary;
 }
 
 /** Profiles the busiest process under order load. It uses a separate store, since profiling slows it down. */
@@ -18,7 +18,7 @@ export async function profileBusiest(folder: string): Promise<BusiestProcess> {
   const store = await startToystore(folder, { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` });
   try {
     const before = await cpuTimesOf(store);
-    const load = { connections: profiledClients, seconds: profiledSeconds, script };
+    const load = { connections: profiledClients, seconds: profiledSeconds, script: orderWrkScriptPath };
     wrk(store.frontEnd.url, load);
     const loadEndMs = performance.now();
     const after = [...(await cpuTimesOf(store))].map(([part, us]) => [part, us - (before.get(part) ?? 0)]);

@@ -4,9 +4,21 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { newSqlite } from 'holdfast/database/testing';
 import { PostgresCluster } from 'holdfast/database/testing/postgres';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Row, type Sample, summaryRows } from '../measure/rounds.ts';
-import { inFlight, overHttp, type Subject, startDbos, startHoldfast, startRestate } from './subjects.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import {
+  runBenchmarkRounds,
+  summaryRows,
+  type ThroughputSample,
+  type ThroughputSummaryRow,
+} from '../measure/rounds.ts';
+import {
+  httpWorkflowCandidate,
+  startDbos,
+  startHoldfastWorkflowEngine,
+  startRestate,
+  type WorkflowEngineCandidate,
+  workflowsInFlight,
+} from './subjects.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 const roundMs = 3_000;
@@ -19,13 +31,13 @@ export async function benchTransactions(): Promise<void> {
   const waiting = await measureWaiting();
   const postgres = await onPostgres();
   const embedded = await onSqlite();
-  const faster = (peer: string, measured: readonly Row[]): string => {
+  const faster = (peer: string, measured: readonly ThroughputSummaryRow[]): string => {
     const ratio = measured.find(({ name }) => name === 'holdfast')?.ratio ?? Number.NaN;
-    return target(`at least ${ratioMin} times ${peer}`, ratio >= ratioMin, ratio.toFixed(1));
+    return formatBenchmarkTarget(`at least ${ratioMin} times ${peer}`, ratio >= ratioMin, ratio.toFixed(1));
   };
-  report('transactions', [
-    { title: 'On the same PostgreSQL, called in process', lines: table(postgres, 'DBOS') },
-    { title: 'On SQLite, called over HTTP', lines: table(embedded, 'Restate') },
+  writeBenchmarkReport('transactions', [
+    { title: 'On the same PostgreSQL, called in process', lines: formatThroughputTable(postgres, 'DBOS') },
+    { title: 'On SQLite, called over HTTP', lines: formatThroughputTable(embedded, 'Restate') },
     { title: 'Targets', lines: [faster('DBOS', postgres), faster('Restate', embedded), ...waiting] },
     { title: 'Method', lines: method },
   ]);
@@ -33,7 +45,7 @@ export async function benchTransactions(): Promise<void> {
 
 const method = [
   '`npm run bench -- transactions`. A request is one workflow of three empty steps, each durable before',
-  `the next, with ${inFlight} in flight. Medians of ${rounds} rounds of ${roundMs} ms.`,
+  `the next, with ${workflowsInFlight} in flight. Medians of ${rounds} rounds of ${roundMs} ms.`,
   'PostgreSQL is one server with fsync on, and the peers have their default settings. CPU time is that of',
   `the whole machine. The waiting sagas are measured for ${idleMs} ms, in this process alone.`,
 ];
@@ -44,36 +56,41 @@ export async function turnOnFsync(cluster: PostgresCluster): Promise<void> {
   await cluster.primary.until("current_setting('fsync') = 'on'");
 }
 
-async function onPostgres(): Promise<Row[]> {
+async function onPostgres(): Promise<ThroughputSummaryRow[]> {
   const cluster = await PostgresCluster.start({ replicas: 0 });
   try {
     await turnOnFsync(cluster);
     return await compare({
       DBOS: await startDbos(cluster.primary.url),
-      holdfast: await startHoldfast(cluster.env),
+      holdfast: await startHoldfastWorkflowEngine(cluster.env),
     });
   } finally {
     await cluster.remove();
   }
 }
 
-async function onSqlite(): Promise<Row[]> {
+async function onSqlite(): Promise<ThroughputSummaryRow[]> {
   const place = await newSqlite();
   try {
-    const { address, close } = await startHoldfast(place.env);
-    return await compare({ Restate: await startRestate(), holdfast: overHttp(address, '/run', close) });
+    const { address, close } = await startHoldfastWorkflowEngine(place.env);
+    return await compare({
+      Restate: await startRestate(),
+      holdfast: httpWorkflowCandidate(address, '/run', close),
+    });
   } finally {
     await place.remove();
   }
 }
 
 /** The first subject is the reference. */
-async function compare(subjects: Readonly<Record<string, Subject>>): Promise<Row[]> {
+async function compare(
+  subjects: Readonly<Record<string, WorkflowEngineCandidate>>,
+): Promise<ThroughputSummaryRow[]> {
   const names = Object.keys(subjects);
   try {
     for (const subject of Object.values(subjects)) await measure(subject);
     return summaryRows(
-      await inRounds(names, rounds, (name) => measure(subjects[name] as Subject)),
+      await runBenchmarkRounds(names, rounds, (name) => measure(subjects[name] as WorkflowEngineCandidate)),
       names[0] as string,
     );
   } finally {
@@ -81,19 +98,19 @@ async function compare(subjects: Readonly<Record<string, Subject>>): Promise<Row
   }
 }
 
-export const busyMs = (): number =>
+export const machineCpuBusyMs = (): number =>
   cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
 
-async function measure(subject: Subject): Promise<Sample> {
-  const [startMs, busyBeforeMs] = [performance.now(), busyMs()];
+async function measure(subject: WorkflowEngineCandidate): Promise<ThroughputSample> {
+  const [startMs, busyBeforeMs] = [performance.now(), machineCpuBusyMs()];
   let done = 0;
   const client = async (): Promise<void> => {
     for (; performance.now() < startMs + roundMs; done++) await subject.run();
   };
-  await Promise.all(Array.from({ length: inFlight }, client));
+  await Promise.all(Array.from({ length: workflowsInFlight }, client));
   return {
     perS: (done * 1_000) / (performance.now() - startMs),
-    cpuUs: ((busyMs() - busyBeforeMs) * 1_000) / done,
+    cpuUs: ((machineCpuBusyMs() - busyBeforeMs) * 1_000) / done,
   };
 }
 
@@ -104,7 +121,7 @@ async function measureWaiting(): Promise<string[]> {
     return process.memoryUsage().heapUsed;
   };
   const place = await newSqlite();
-  const { sagas, close } = await startHoldfast(place.env);
+  const { sagas, close } = await startHoldfastWorkflowEngine(place.env);
   const start = async (count: number): Promise<void> => {
     for (let left = count; left > 0; left -= 250) {
       await Promise.all(Array.from({ length: 250 }, () => sagas.month.start(1)));
@@ -125,8 +142,12 @@ async function measureWaiting(): Promise<string[]> {
     const bytesEach = (heapBytes() - bytesBefore) / waitingCount;
     const about = `${waitingCount.toLocaleString('en')} waiting sagas take`;
     return [
-      target(`${about} under 2 % of a core`, percent < 2, `${percent.toFixed(2)} %`),
-      target(`${about} no memory each`, bytesEach < 8, `${bytesEach.toFixed(1)} bytes of heap each`),
+      formatBenchmarkTarget(`${about} under 2 % of a core`, percent < 2, `${percent.toFixed(2)} %`),
+      formatBenchmarkTarget(
+        `${about} no memory each`,
+        bytesEach < 8,
+        `${bytesEach.toFixed(1)} bytes of heap each`,
+      ),
     ];
   } finally {
     await close();

@@ -4,10 +4,10 @@ import { defineService, startService } from 'holdfast/service';
 import { must } from 'holdfast/std';
 import { defineSaga, openCoordinator } from 'holdfast/transactions';
 import pg from 'pg';
-import { peer } from '../calls/peers.ts';
-import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Sample, summaryRows } from '../measure/rounds.ts';
-import { busyMs, turnOnFsync } from './bench.ts';
+import { loadPeerLibrary } from '../calls/peers.ts';
+import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import { machineCpuBusyMs, turnOnFsync } from './bench.ts';
 
 /** Runs one workflow with this many children to its end. */
 type FanOut = (count: number) => Promise<unknown>;
@@ -29,7 +29,7 @@ export async function benchFanOut(): Promise<void> {
   const holdfast = await startHoldfast(cluster.env, cleanUp);
   for (const fanOut of [dbos, holdfast]) await fanOut(childCount);
 
-  const samples = await inRounds(['DBOS', 'holdfast', tenfold], rounds, (name) =>
+  const samples = await runBenchmarkRounds(['DBOS', 'holdfast', tenfold], rounds, (name) =>
     measure(name === 'DBOS' ? dbos : holdfast, name === tenfold ? 10 * childCount : childCount),
   );
   const ratioOf = (name: string, reference: string): number =>
@@ -40,14 +40,18 @@ export async function benchFanOut(): Promise<void> {
   const speedUp = ratioOf('holdfast', 'DBOS');
   const growth = 10 / ratioOf(tenfold, 'holdfast');
 
-  const lines = table(summaryRows(samples, 'DBOS'), 'DBOS').map((line) =>
+  const lines = formatThroughputTable(summaryRows(samples, 'DBOS'), 'DBOS').map((line) =>
     line.replace('requests', 'children').replace('request', 'child'),
   );
   const targets = [
-    target('at least 3 times DBOS', speedUp >= 3, speedUp.toFixed(2)),
-    target('ten times the children take at most 12 times as long', growth <= 12, growth.toFixed(1)),
+    formatBenchmarkTarget('at least 3 times DBOS', speedUp >= 3, speedUp.toFixed(2)),
+    formatBenchmarkTarget(
+      'ten times the children take at most 12 times as long',
+      growth <= 12,
+      growth.toFixed(1),
+    ),
   ];
-  report('fan-out', [
+  writeBenchmarkReport('fan-out', [
     { title: 'One workflow with 1,000 children', lines },
     { title: 'Targets', lines: targets },
     { title: 'Method', lines: method },
@@ -61,13 +65,13 @@ const method = [
   'local step, exactly once. CPU time is that of the whole machine.',
 ];
 
-async function measure(fanOut: FanOut, count: number): Promise<Sample> {
+async function measure(fanOut: FanOut, count: number): Promise<ThroughputSample> {
   const startMs = performance.now();
-  const busyBeforeMs = busyMs();
+  const busyBeforeMs = machineCpuBusyMs();
   await fanOut(count);
   return {
     perS: (count * 1_000) / (performance.now() - startMs),
-    cpuUs: ((busyMs() - busyBeforeMs) * 1_000) / count,
+    cpuUs: ((machineCpuBusyMs() - busyBeforeMs) * 1_000) / count,
   };
 }
 
@@ -102,7 +106,7 @@ async function startHoldfast(
 }
 
 async function startDbos(url: string, cleanUp: AsyncDisposableStack): Promise<FanOut> {
-  const { DBOS } = peer('@dbos-inc/dbos-sdk');
+  const { DBOS } = loadPeerLibrary('@dbos-inc/dbos-sdk');
   const pool = cleanUp.adopt(new pg.Pool({ connectionString: url }), (each) => each.end());
   pool.on('error', () => {});
 

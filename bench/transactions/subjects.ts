@@ -11,15 +11,15 @@ import { defineService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
 import { defineSaga, openCoordinator, type TransactionClient } from 'holdfast/transactions';
 import { Pool } from 'undici';
-import { peer } from '../calls/peers.ts';
+import { loadPeerLibrary } from '../calls/peers.ts';
 
 /** Runs one durable workflow of three empty steps to its end. */
-export interface Subject {
+export interface WorkflowEngineCandidate {
   run(): Promise<unknown>;
   close(): Promise<unknown>;
 }
 
-export const inFlight = 64;
+export const workflowsInFlight = 64;
 const empty = async (): Promise<number> => 1;
 
 const three = defineSaga('three')
@@ -28,7 +28,7 @@ const three = defineSaga('three')
   .step('c', { run: empty });
 const month = defineSaga('month').sleep('month', 30 * 86_400_000);
 
-export async function startHoldfast(env: Readonly<Record<string, string>>) {
+export async function startHoldfastWorkflowEngine(env: Readonly<Record<string, string>>) {
   let sagas!: Record<'three' | 'month', TransactionClient<unknown, object>>;
   const definition = defineService({
     name: 'bench',
@@ -45,8 +45,12 @@ export async function startHoldfast(env: Readonly<Record<string, string>>) {
   return { sagas, address: service.address, run: () => sagas.three.run(1), close: () => service.drain() };
 }
 
-export function overHttp(address: string, path: string, close: () => Promise<unknown>): Subject {
-  const pool = new Pool(address, { connections: inFlight });
+export function httpWorkflowCandidate(
+  address: string,
+  path: string,
+  close: () => Promise<unknown>,
+): WorkflowEngineCandidate {
+  const pool = new Pool(address, { connections: workflowsInFlight });
   return {
     async run() {
       const { statusCode, body } = await pool.request({ method: 'POST', path });
@@ -57,8 +61,8 @@ export function overHttp(address: string, path: string, close: () => Promise<unk
   };
 }
 
-export async function startDbos(url: string): Promise<Subject> {
-  const { DBOS } = peer('@dbos-inc/dbos-sdk');
+export async function startDbos(url: string): Promise<WorkflowEngineCandidate> {
+  const { DBOS } = loadPeerLibrary('@dbos-inc/dbos-sdk');
   const steps = async (): Promise<void> => {
     for (const name of ['a', 'b', 'c']) await DBOS.runStep(empty, { name });
   };
@@ -68,8 +72,8 @@ export async function startDbos(url: string): Promise<Subject> {
   return { run: () => run(), close: () => DBOS.shutdown() };
 }
 
-export async function startRestate(): Promise<Subject> {
-  const restate = peer('@restatedev/restate-sdk');
+export async function startRestate(): Promise<WorkflowEngineCandidate> {
+  const restate = loadPeerLibrary('@restatedev/restate-sdk');
   const run = async (context: {
     run(name: string, step: typeof empty): Promise<unknown>;
   }): Promise<void> => {
@@ -97,7 +101,7 @@ export async function startRestate(): Promise<Subject> {
     },
   });
   const exited = once(server, 'exit');
-  const subject = overHttp(`http://127.0.0.1:${ingress}`, '/three/run', async () => {
+  const subject = httpWorkflowCandidate(`http://127.0.0.1:${ingress}`, '/three/run', async () => {
     server.kill('SIGKILL');
     await exited;
     handlers.close();

@@ -1,8 +1,8 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, it } from 'vitest';
-import { exploreApp, gallery, simulateApp } from './gallery.ts';
+import { buggyExampleApps, exploreApp, simulateApp } from './gallery.ts';
 
-it.each(gallery)(
+it.each(buggyExampleApps)(
   'finds the bug of $name, and passes that seed once it is fixed',
   async ({ name, failure, needsPostgres }) => {
     const postgres = needsPostgres && postgresUrl;
@@ -13,7 +13,7 @@ it.each(gallery)(
   60_000,
 );
 
-it.each(gallery)(
+it.each(buggyExampleApps)(
   'finds the bug of $name without its scenario',
   async ({ name, check, needsPostgres }) => {
     const postgres = needsPostgres && postgresUrl;

@@ -1,10 +1,10 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, inject, it } from 'vitest';
-import { exploreApp, gallery, simulateApp } from './gallery.ts';
+import { buggyExampleApps, exploreApp, simulateApp } from './gallery.ts';
 
 const seeds = inject('isFull') ? 1_000 : 100;
 
-it.each(gallery)(`the corrected $name passes ${seeds} seeds`, async ({ name, needsPostgres }) => {
+it.each(buggyExampleApps)(`the corrected $name passes ${seeds} seeds`, async ({ name, needsPostgres }) => {
   const postgres = needsPostgres && postgresUrl;
   expect(await simulateApp(name, { isFixed: true, seeds, postgres })).toMatchObject({
     seeds,
@@ -12,10 +12,13 @@ it.each(gallery)(`the corrected $name passes ${seeds} seeds`, async ({ name, nee
   });
 });
 
-it.each(gallery)('exploration finds nothing in the corrected $name', async ({ name, needsPostgres }) => {
-  const postgres = needsPostgres && postgresUrl;
-  for (let seed = 1; seed <= (inject('isFull') ? 10 : 1); seed++) {
-    const { exploration } = await exploreApp(name, { isFixed: true, seed, postgres });
-    expect(exploration).toMatchObject({ findings: [], unreached: [] });
-  }
-});
+it.each(buggyExampleApps)(
+  'exploration finds nothing in the corrected $name',
+  async ({ name, needsPostgres }) => {
+    const postgres = needsPostgres && postgresUrl;
+    for (let seed = 1; seed <= (inject('isFull') ? 10 : 1); seed++) {
+      const { exploration } = await exploreApp(name, { isFixed: true, seed, postgres });
+      expect(exploration).toMatchObject({ findings: [], unreached: [] });
+    }
+  },
+);

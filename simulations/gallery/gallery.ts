@@ -1,7 +1,7 @@
 import { simulate } from 'holdfast/testing';
 
 /** Each application has one bug, which `FIXED=true` corrects, with the check and the failure that show it. */
-export const gallery = [
+export const buggyExampleApps = [
   { name: 'check-then-insert', check: 'race', failure: 'Two users have the same name.' },
   { name: 'lost-update', check: 'race', failure: 'A deposit was lost.', needsPostgres: true },
   { name: 'write-skew', check: 'race', failure: 'No doctor is on call.', needsPostgres: true },
@@ -20,7 +20,7 @@ export const gallery = [
   { name: 'wall-clock-order', check: 'clock', failure: 'An acknowledged change was ignored.' },
 ] as const;
 
-export interface GalleryRun {
+export interface ExampleAppRunOptions {
   readonly isFixed: boolean;
   readonly seed?: number | undefined;
   readonly seeds: number;
@@ -29,7 +29,7 @@ export interface GalleryRun {
 
 export async function simulateApp(
   name: string,
-  { isFixed, ...options }: GalleryRun,
+  { isFixed, ...options }: ExampleAppRunOptions,
 ): ReturnType<typeof simulate> {
   const url = new URL(`./${name}.ts`, import.meta.url);
   const { scenario } = await import(url.href);
@@ -39,7 +39,7 @@ export async function simulateApp(
 /** Explores an application with generated calls, without its workload and its invariant. */
 export async function exploreApp(
   name: string,
-  { isFixed, ...options }: Omit<GalleryRun, 'seeds'>,
+  { isFixed, ...options }: Omit<ExampleAppRunOptions, 'seeds'>,
 ): ReturnType<typeof simulate> {
   const url = new URL(`./${name}.ts`, import.meta.url);
   const { externals } = (await import(url.href)).scenario;

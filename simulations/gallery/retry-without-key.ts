@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { defineApi, implement } from 'holdfast';
 import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
-import { effectsOf, externals, provider } from './provider.ts';
+import { deduplicatedProviderRequests, externals, fakeProviderUrl } from './provider.ts';
 
 const isFixed = process.env.FIXED === 'true';
 const Shop = defineApi('shop', { pay: { input: z.string() } });
@@ -17,9 +17,11 @@ export default implement(Shop, {
       const headers: Record<string, string> = isFixed ? { 'idempotency-key': key } : {};
 
       for (let attempt = 0; attempt < 3; attempt++) {
-        const response = await fetch(`${provider}/charges`, { method: 'POST', headers, body: order }).catch(
-          () => undefined,
-        );
+        const response = await fetch(`${fakeProviderUrl}/charges`, {
+          method: 'POST',
+          headers,
+          body: order,
+        }).catch(() => undefined);
         if (response?.ok) return;
         await setTimeout(100 * 2 ** attempt);
       }
@@ -32,7 +34,7 @@ export const scenario = defineScenario({
   externals,
   workload: ({ client }) => Promise.allSettled(['o1', 'o2', 'o3'].map((order) => client(Shop).pay(order))),
   invariant(simulated) {
-    const charged = effectsOf(simulated).map(({ body }) => body);
+    const charged = deduplicatedProviderRequests(simulated).map(({ body }) => body);
     assert.equal(charged.length, new Set(charged).size, 'An order was charged twice.');
   },
 });

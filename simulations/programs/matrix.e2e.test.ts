@@ -1,13 +1,13 @@
 import { simulate } from 'holdfast/simulate';
 import { beforeAll, expect, it } from 'vitest';
-import { installLibraries, walletOptions } from './matrix.ts';
+import { installLibraries, walletSimulationOptions } from './matrix.ts';
 
 beforeAll(() => installLibraries('some'), 300_000);
 
 it.each(['fastify-postgres.mjs', 'nest-typeorm.mjs'])(
   'finds the bug of %s, and passes that seed once it is corrected',
   async (main) => {
-    const options = walletOptions(main, 'bug');
+    const options = walletSimulationOptions(main, 'bug');
     const { seed, message } = await simulate(options).catch((error) => error);
     expect(message).toContain('Money was');
     await simulate({ ...options, env: {}, seed });

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { installLibraries, matrix } from './matrix.ts';
+import { installLibraries, libraryProgramMatrix } from './matrix.ts';
 
 beforeAll(() => installLibraries('all'), 300_000);
 
@@ -12,10 +12,10 @@ const run = (...args) =>
     );
   });
 
-it.each(Object.keys(matrix))(
+it.each(Object.keys(libraryProgramMatrix))(
   'finds the bug of %s, and passes 50 seeds of its correction alike in two processes',
   async (main) => {
-    const isFaultless = matrix[main].needs.length === 0;
+    const isFaultless = libraryProgramMatrix[main].needs.length === 0;
     expect(await run(main, 'bug', '300')).toMatch(
       isFaultless ? 'without any fault: Money was' : 'fails: Money was',
     );

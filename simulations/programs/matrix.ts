@@ -15,7 +15,7 @@ interface Entry extends ProgramOptions {
 
 const schema = 'schema.sql';
 
-export const matrix: Readonly<Record<string, Entry>> = {
+export const libraryProgramMatrix: Readonly<Record<string, Entry>> = {
   'express-pg.cjs': { needs: ['crash'], migrate: 'node express-pg.cjs migrate' },
   'fastify-postgres.mjs': { needs: [], schema },
   'hono-drizzle.mjs': { needs: ['commit'], schema },
@@ -55,9 +55,13 @@ const amountsByClient = [
 ];
 
 /** The program with its bug gets only the faults that the bug needs, and its correction gets all. */
-export function walletOptions(main: string, version: 'bug' | 'corrected'): SimulateOptions<unknown> {
+export function walletSimulationOptions(
+  main: string,
+  version: 'bug' | 'corrected',
+): SimulateOptions<unknown> {
   const { needs, ...program } =
-    matrix[main] ?? assert.fail(`Name one of: ${Object.keys(matrix).join(', ')}.`);
+    libraryProgramMatrix[main] ??
+    assert.fail(`Name one of: ${Object.keys(libraryProgramMatrix).join(', ')}.`);
   return {
     programs: { wallet: { ...program, main, cwd: librariesFolder } },
     ...(version === 'bug' && { env: { BUG: '1' }, faults: needs }),

@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { releases } from './releases.ts';
-import { newProject } from './testing/project.ts';
+import { releaseTestCases } from './releases.ts';
+import { createReleaseTestProject } from './testing/project.ts';
 
-const named = (name) => releases.find((release) => release.name === name);
+const named = (name) => releaseTestCases.find((release) => release.name === name);
 const renamedConsumer = named('a renamed consumer');
 const changedUnit = named('a column whose unit changes');
 const simulate = (...flags) => ['simulate', '--from', 'HEAD', '--workers', '1', ...flags];
@@ -13,7 +13,7 @@ const timeoutMs = 120_000;
 it(
   'reports a renamed consumer and other dependencies, and leaves the repository as it is',
   async () => {
-    const project = await newProject();
+    const project = await createReleaseTestProject();
     project.edit([...renamedConsumer.unsafe, ['package.json', '^4.0.0', '^4.1.0']]);
     const status = await project.git('status', '--porcelain', '--ignored');
 
@@ -35,7 +35,7 @@ it(
 it(
   'compares with a folder, and explains a name that is neither a folder nor a revision',
   async () => {
-    const project = await newProject('app');
+    const project = await createReleaseTestProject('app');
     cpSync(project.folder, join(project.repository, 'older'), { recursive: true });
     project.edit(renamedConsumer.safe);
 
@@ -49,7 +49,7 @@ it(
 it(
   'gives the old release its own version of a workspace',
   async () => {
-    const project = await newProject('app');
+    const project = await createReleaseTestProject('app');
     const names = join(project.repository, 'names');
     mkdirSync(names);
     symlinkSync(names, join(project.repository, 'node_modules/names'), 'junction');
@@ -67,7 +67,7 @@ it(
 it(
   'finds a column whose unit changes, and names the release of each process',
   async () => {
-    const project = await newProject();
+    const project = await createReleaseTestProject();
     project.edit(changedUnit.unsafe);
 
     const { code, output } = await project.holdfast(...simulate());
@@ -83,7 +83,7 @@ it(
 it(
   'finds that column with generated calls too',
   async () => {
-    const project = await newProject();
+    const project = await createReleaseTestProject();
     project.edit(changedUnit.unsafe);
 
     const { code, output } = await project.holdfast(...simulate('--generated'));
@@ -96,7 +96,7 @@ it(
 it(
   'passes a safe release, with the old scenario if the new one needs the new release',
   async () => {
-    const project = await newProject();
+    const project = await createReleaseTestProject();
     const readsNewColumn = "await database('shop').selectFrom('orders').select('mills').execute();";
     project.edit([
       ...changedUnit.safe,

@@ -2,14 +2,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { describe, expect, it } from 'vitest';
-import { additions, releases } from './releases.ts';
-import { newProject } from './testing/project.ts';
+import { additiveReleaseEdits, releaseTestCases } from './releases.ts';
+import { createReleaseTestProject } from './testing/project.ts';
 
 const simulate = (seeds) => ['simulate', '--from', 'HEAD', '--workers', '1', '--seeds', String(seeds)];
 
-describe.each(releases)('$name', ({ change, failure, unsafe, safe }) => {
+describe.each(releaseTestCases)('$name', ({ change, failure, unsafe, safe }) => {
   it(`is caught ${change ? 'by diff' : 'only by simulation'}`, async () => {
-    const project = await newProject();
+    const project = await createReleaseTestProject();
     project.edit(unsafe);
 
     const { code, out } = await project.holdfast('diff', 'HEAD', '--json');
@@ -24,7 +24,7 @@ describe.each(releases)('$name', ({ change, failure, unsafe, safe }) => {
   });
 
   it('passes both commands in its safe version', async () => {
-    const project = await newProject();
+    const project = await createReleaseTestProject();
     project.edit(safe);
 
     expect(await project.holdfast('diff', 'HEAD')).toMatchObject({
@@ -43,8 +43,8 @@ it.each([
   ['generated calls', ['--generated']],
   ['PostgreSQL', ['--postgres', postgresUrl]],
 ])('passes a release that only adds, with %s', async (_, flags) => {
-  const project = await newProject();
-  project.edit(additions);
+  const project = await createReleaseTestProject();
+  project.edit(additiveReleaseEdits);
 
   expect((await project.holdfast('diff', 'HEAD')).output).toBe('No breaking change since HEAD.\n');
   const { code, output } = await project.holdfast(...simulate(16), ...flags);
@@ -53,7 +53,7 @@ it.each([
 });
 
 it('gives each release its own folder of migrations', async () => {
-  const project = await newProject();
+  const project = await createReleaseTestProject();
   const file = join(project.folder, 'sql/1_ledger.sql');
   mkdirSync(join(project.folder, 'sql'));
   writeFileSync(file, 'CREATE TABLE ledger (id TEXT, cents INTEGER);');

@@ -1,20 +1,21 @@
 /** Releases of the application in `project`, each in an unsafe and a safe version. */
 
 /** Replaces the first occurrence of a text in a file. */
-export type Edit = readonly [file: string, from: string, to: string];
+export type SourceTextEdit = readonly [file: string, from: string, to: string];
 
-export interface Release {
+export interface ReleaseTestCase {
   readonly name: string;
   /** The id of the change that `holdfast diff` reports. Without one, only simulation can catch it. */
   readonly change?: string;
   /** What `holdfast simulate --from` reports, if the scenario meets the problem. */
   readonly failure?: RegExp;
-  readonly unsafe: readonly Edit[];
-  readonly safe: readonly Edit[];
+  readonly unsafe: readonly SourceTextEdit[];
+  readonly safe: readonly SourceTextEdit[];
 }
 
-const shop = (from: string, to: string): Edit => ['shop.ts', from, to];
-const migrate = (...statements: string[]): Edit => shop('\n];', `\n${JSON.stringify(statements)},\n];`);
+const shop = (from: string, to: string): SourceTextEdit => ['shop.ts', from, to];
+const migrate = (...statements: string[]): SourceTextEdit =>
+  shop('\n];', `\n${JSON.stringify(statements)},\n];`);
 
 const addAmount = migrate('ALTER TABLE orders ADD COLUMN amount INTEGER');
 const writeBoth = shop('price: cents', 'price: cents, amount: cents');
@@ -23,13 +24,13 @@ const quoteStep = shop(
   "  .local('store', {",
   "  .local('quote', { run: ({ input }) => ({ cents: input.cents }) })\n  .local('store', {",
 );
-const confirmWith = (cents: string): Edit =>
+const confirmWith = (cents: string): SourceTextEdit =>
   shop(
     'async run({ tx, input: { id, cents } }) {\n      await tx.publish',
     `async run({ tx, input, results }) { const { id } = input; const cents = ${cents}; await tx.publish`,
   );
 
-export const releases: readonly Release[] = [
+export const releaseTestCases: readonly ReleaseTestCase[] = [
   {
     name: 'a renamed consumer',
     change: 'consumer:books.tally',
@@ -143,7 +144,7 @@ export const releases: readonly Release[] = [
 ];
 
 /** A release that only adds: a consumer, a job and a step. None of them can run after a rollback. */
-export const additions: readonly Edit[] = [
+export const additiveReleaseEdits: readonly SourceTextEdit[] = [
   ['books.ts', 'tally: {', 'audit: { on: Sold, handle() {} },\ntally: {'],
   shop('const purchase', "const Thank = defineJob('thank', z.string());\nconst purchase"),
   shop('receipt: {', 'thank: { on: Thank, handle() {} },\nreceipt: {'),

@@ -3,17 +3,17 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
-import { NumbersProject } from './testing/backup-project.ts';
-import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { BackupTestProject } from './testing/backup-project.ts';
+import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from './testing/harness.ts';
 
 const projects = [];
 function project(name) {
-  projects.push(new NumbersProject(name));
+  projects.push(new BackupTestProject(name));
   return projects.at(-1);
 }
 afterEach(() => Promise.all(projects.splice(0).map((each) => each.close())), 30_000);
 
-const poll = { timeout: waitMs, interval: 5 };
+const poll = { timeout: testWaitTimeoutMs, interval: 5 };
 const partials = ({ path }) => fs.readdirSync(path).filter((name) => name.endsWith('.partial'));
 const states = async (folder) => (await folder.rows()).map(({ state }) => state);
 
@@ -79,7 +79,7 @@ it('starts again only what it stopped, after an error and after kill -9', async 
 }, 60_000);
 
 it('stops a gateway that has a transaction log, and restores that log', async () => {
-  const folder = new TestFolder(configText(twoServicesConfig));
+  const folder = new TestFolder(fixtureConfigText(twoServicesConfig));
   projects.push(folder);
   const log = store(folder, 'data/gateway/gateway-coordinator.sqlite', 'old');
   store(folder, 'data/echo-b/note', 'old');

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { NumbersProject } from './testing/backup-project.ts';
-import { settledPrimary } from './testing/patroni.ts';
+import { BackupTestProject } from './testing/backup-project.ts';
+import { waitForPostgresPrimary } from './testing/patroni.ts';
 
-const [first, second] = [new NumbersProject(), new NumbersProject()];
+const [first, second] = [new BackupTestProject(), new BackupTestProject()];
 afterEach(() => Promise.all([first.close(), second.close()]), 60_000);
 
 it('backs up the running engines, and restores them in another folder', async () => {
@@ -11,7 +11,7 @@ it('backs up the running engines, and restores them in another folder', async ()
   const source = await first.client('source');
   expect(await source.add(1)).toBe(true);
   expect(await first.run('backup', 'a.tgz')).toMatchObject({ code: 0, err: '' });
-  await settledPrimary(first);
+  await waitForPostgresPrimary(first);
   expect(await source.add(2)).toBe(true);
   await first.run('down');
 

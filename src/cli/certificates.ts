@@ -2,7 +2,7 @@ import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HoldfastError } from '../foundation/std/index.ts';
-import { clusterServerName, describeCertificate, identityHost } from '../foundation/tls/index.ts';
+import { clusterServerName, describeCertificate, serviceIdentityDnsName } from '../foundation/tls/index.ts';
 import { issueCertificate, type KeyPair } from '../foundation/tls/issue/index.ts';
 import { replaceFile } from './replace-file.ts';
 
@@ -51,7 +51,7 @@ export function ensureServiceCertificate(
   const file = (each: string): string => join(folder, each);
   const isComplete = ['tls.key', 'tls.crt', 'ca.crt'].every((each) => existsSync(file(each)));
   if (isComplete && readFileSync(file('ca.crt'), 'utf8') === issuer.cert) return;
-  const hosts = [...clusterCertificateHosts, identityHost(name)];
+  const hosts = [...clusterCertificateHosts, serviceIdentityDnsName(name)];
   const notAfter = new X509Certificate(issuer.cert).validToDate;
   const { cert, key } = issueCertificate({ commonName: name, hosts, notAfter, issuer });
   mkdirSync(folder, { recursive: true });

@@ -1,21 +1,27 @@
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { configText, TestFolder, twoServicesConfig, untilExited, waitMs } from './testing/harness.ts';
+import {
+  fixtureConfigText,
+  TestFolder,
+  testWaitTimeoutMs,
+  twoServicesConfig,
+  untilExited,
+} from './testing/harness.ts';
 import { readOsProcessDetails } from './up/driver/processes.ts';
 
 /** These tests share one running topology. Each must leave all processes ready. */
 let folder: TestFolder;
 beforeAll(async () => {
-  folder = new TestFolder(configText(twoServicesConfig));
+  folder = new TestFolder(fixtureConfigText(twoServicesConfig));
   await folder.up();
-}, waitMs);
+}, testWaitTimeoutMs);
 afterAll(() => folder.close());
 
 const ready = (instance: string) =>
-  expect.poll(async () => (await folder.row(instance)).state, { timeout: waitMs }).toBe('ready');
+  expect.poll(async () => (await folder.row(instance)).state, { timeout: testWaitTimeoutMs }).toBe('ready');
 
-describe('commands on a running topology', { timeout: waitMs }, () => {
+describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () => {
   it('ps shows a table', async () => {
     const { code, out } = await folder.run('ps');
     expect(code).toBe(0);
@@ -78,10 +84,12 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
   });
 
   it('restart waits until an instance is registered before it stops the next', async () => {
-    const own = new TestFolder(configText("late: { main, port: 0, instances: 2, env: { MODE: 'late' } }"));
+    const own = new TestFolder(
+      fixtureConfigText("late: { main, port: 0, instances: 2, env: { MODE: 'late' } }"),
+    );
     try {
       const up = await own.up(['--verbose']);
-      await expect.poll(() => up.out.match(/INFO listed/g), { timeout: waitMs }).toHaveLength(2);
+      await expect.poll(() => up.out.match(/INFO listed/g), { timeout: testWaitTimeoutMs }).toHaveLength(2);
       const before = up.out.length;
       expect((await own.run('restart', 'late')).code).toBe(0);
       const told = up.out.slice(before).match(/late-\d .*?INFO (?:draining|listed)/g);
@@ -98,7 +106,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
 
   it('restart aborts the rollout when the first instance fails to register', async () => {
     const own = new TestFolder(
-      configText("lost: { main, port: 0, instances: 2, env: { MODE: 'unlisted' } }"),
+      fixtureConfigText("lost: { main, port: 0, instances: 2, env: { MODE: 'unlisted' } }"),
     );
     try {
       await own.up();
@@ -115,7 +123,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
   });
 
   it('restart warns before and after the restart when the registry is paused', async () => {
-    const own = new TestFolder(configText("lost: { main, port: 0, env: { MODE: 'unlisted' } }"));
+    const own = new TestFolder(fixtureConfigText("lost: { main, port: 0, env: { MODE: 'unlisted' } }"));
     try {
       await own.up();
       await own.run('pause', 'registry');
@@ -231,7 +239,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
   it('an instance that exits unexpectedly is restarted', async () => {
     const { pid } = await folder.row('echo-b-1');
     process.kill(pid ?? 0, 'SIGTERM');
-    await untilExited([pid ?? 0], waitMs);
+    await untilExited([pid ?? 0], testWaitTimeoutMs);
     await ready('echo-b-1');
     expect((await folder.row('echo-b-1')).pid).not.toBe(pid);
   });

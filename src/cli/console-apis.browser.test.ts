@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 const notes = `
   import { defineApi, implement } from '${import.meta.resolve('holdfast')}';
@@ -51,7 +51,7 @@ it(
     const browser = await openBrowser();
     onTestFinished(() => browser.close());
     const page = await browser.newPage();
-    page.setDefaultTimeout(waitMs);
+    page.setDefaultTimeout(testWaitTimeoutMs);
     await page.goto(address.href);
     await page.getByRole('link', { name: 'APIs' }).click();
     await page.getByText('Send a request to notes').click();

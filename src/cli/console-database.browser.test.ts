@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 it(
   "the State screen shows the role, the share of reads and the slowest statements of a service's database",
@@ -25,7 +25,7 @@ it(
     const [up, browser] = await Promise.all([folder.up(), openBrowser()]);
     onTestFinished(() => browser.close());
     const page = await browser.newPage();
-    page.setDefaultTimeout(waitMs);
+    page.setDefaultTimeout(testWaitTimeoutMs);
     await page.goto(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
     await page.getByRole('link', { name: 'State' }).click();
     await page.getByRole('row', { name: /^notes.sqlite primary – – [\d.]+ 100 %$/ }).waitFor();

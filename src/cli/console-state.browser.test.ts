@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startTimeoutMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 /** Tests the console's State screen against three real replicas of a causal store. */
 
@@ -14,7 +14,7 @@ beforeAll(async () => {
   const [up, opened] = await Promise.all([folder.up(), openBrowser()]);
   browser = opened;
   page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
-  page.setDefaultTimeout(waitMs);
+  page.setDefaultTimeout(testWaitTimeoutMs);
   await page.goto(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
   await page.getByRole('link', { name: 'State' }).click();
 }, startTimeoutMs);

@@ -2,7 +2,13 @@ import { readFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EventStream } from './testing/event-stream.ts';
-import { configText, startTimeoutMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import {
+  fixtureConfigText,
+  startTimeoutMs,
+  TestFolder,
+  testWaitTimeoutMs,
+  twoServicesConfig,
+} from './testing/harness.ts';
 
 /** Black-box tests of the console's HTTP API. console.browser.test.ts tests its page. */
 
@@ -37,7 +43,9 @@ function ask(path: string, headers: Record<string, string> = {}, body?: unknown)
 const asPage = (): Record<string, string> => ({ cookie, origin: address.origin });
 
 beforeAll(async () => {
-  folder = new TestFolder(configText(twoServicesConfig).replace('console: false', 'console: { port: 0 }'));
+  folder = new TestFolder(
+    fixtureConfigText(twoServicesConfig).replace('console: false', 'console: { port: 0 }'),
+  );
   const up = await folder.up();
   address = new URL(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
   const entered = await ask(address.pathname + address.search);
@@ -76,7 +84,7 @@ describe('console access control', () => {
   });
 });
 
-describe('console actions', { timeout: waitMs }, () => {
+describe('console actions', { timeout: testWaitTimeoutMs }, () => {
   it('streams the state of a stopped instance, and audits who stopped it', async () => {
     const stream = await EventStream.open(`${address.origin}/api/stream`, cookie);
     await stream.next(/"instance":"echo-a-1"/);

@@ -2,7 +2,13 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { configText, fixtureServiceUrl, startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
+import {
+  fixtureConfigText,
+  fixtureServiceUrl,
+  startTimeoutMs,
+  TestFolder,
+  testWaitTimeoutMs,
+} from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -11,11 +17,11 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
   it('names them with the last error of a crashed one, and stops waiting after 15 s', async () => {
     const service = (mode: string): string => `{ main, port: 0, env: { MODE: '${mode}' } }`;
     const services = `'echo-a': ${service('crash')}, 'echo-b': ${service('')}, 'echo-c': ${service('slow')}`;
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     const up = folder.start(['up']);
     await up.sees(/echo-a-1 exited with code 1: Error: no disk for echo-a-1\. It starts again in 200 ms\./);
     await expect
-      .poll(async () => (await folder.row('echo-a-1')).problem, { timeout: waitMs })
+      .poll(async () => (await folder.row('echo-a-1')).problem, { timeout: testWaitTimeoutMs })
       .toMatch(/^exited with code 1, \d+ times: Error: no disk for echo-a-1$/);
     expect((await folder.row('echo-b-1')).state).toBe('ready');
 
@@ -38,7 +44,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
 
   it('prints the suggested commands once the last service becomes ready', async () => {
     const service = "{ main: new URL('./needy.ts', import.meta.url), port: 0 }";
-    folder = new TestFolder(configText(`'echo-a': ${service}`));
+    folder = new TestFolder(fixtureConfigText(`'echo-a': ${service}`));
     folder.write('needy.ts', "await import('./needed.ts');");
     const up = folder.start(['up']);
     await up.sees(/echo-a-1 exited with code 1/);
@@ -54,7 +60,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     timeout: 2 * startTimeoutMs,
   }, async () => {
     const service = "{ main: new URL('./slow.ts', import.meta.url), port: 0 }";
-    folder = new TestFolder(configText(`'echo-a': ${service}`));
+    folder = new TestFolder(fixtureConfigText(`'echo-a': ${service}`));
     const wanted = Promise.withResolvers<void>();
     const gate = createServer((_, response) => void wanted.promise.then(() => response.end()));
     onTestFinished(() => void gate.close());

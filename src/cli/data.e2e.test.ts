@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { configText, TestFolder, waitMs } from './testing/harness.ts';
+import { fixtureConfigText, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 /** Tests the handling of files in the data folder that another program has changed. */
 let folder: TestFolder;
@@ -12,14 +12,14 @@ const place = (name: string): string => join(folder.data, name);
 
 /** Creates a data folder with this file and no running `up`. */
 function stopped(name: string, content: string): void {
-  folder = new TestFolder(configText(services));
+  folder = new TestFolder(fixtureConfigText(services));
   mkdirSync(folder.data);
   writeFileSync(place(name), content);
 }
 
-describe('up.json', { timeout: waitMs }, () => {
+describe('up.json', { timeout: testWaitTimeoutMs }, () => {
   it('a running up restores its run file after it is corrupted or removed', async () => {
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     const up = await folder.up();
     writeFileSync(place('up.json'), 'x');
     expect((await folder.run('ps')).code).toBe(0);
@@ -27,7 +27,7 @@ describe('up.json', { timeout: waitMs }, () => {
     const { code, err } = await folder.run('up');
     expect([code, err]).toEqual([1, expect.stringContaining(`runs already (pid ${up.pid})`)]);
     unlinkSync(place('up.json'));
-    await expect.poll(() => existsSync(place('up.json')), { timeout: waitMs }).toBe(true);
+    await expect.poll(() => existsSync(place('up.json')), { timeout: testWaitTimeoutMs }).toBe(true);
     expect(await folder.run('down')).toMatchObject({ code: 0, out: expect.stringMatching(/^Stopped 3/) });
   });
 
@@ -44,7 +44,7 @@ describe('up.json', { timeout: waitMs }, () => {
   });
 
   it('makes up fail with a one-line error when it cannot be replaced', async () => {
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     mkdirSync(place('up.json'), { recursive: true });
     expect(await folder.run('up')).toMatchObject({
       code: 1,
@@ -57,7 +57,7 @@ describe('up.json', { timeout: waitMs }, () => {
   });
 });
 
-describe('cluster.key', { timeout: waitMs }, () => {
+describe('cluster.key', { timeout: testWaitTimeoutMs }, () => {
   const mend = 'remove it, and the next holdfast up makes a new one.\n';
   const rule = 'one line of 1 to 512 printable ASCII characters without spaces';
 
@@ -68,20 +68,20 @@ describe('cluster.key', { timeout: waitMs }, () => {
   });
 
   it('up rejects a key file that is a directory', async () => {
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     mkdirSync(place('cluster.key'), { recursive: true });
     expect((await folder.run('up')).err).toBe(`${place('cluster.key')} cannot be read (EISDIR): ${mend}`);
   });
 
   it('up rejects an invalid CLUSTER_KEY variable', async () => {
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     const up = folder.start(['up'], { CLUSTER_KEY: 'two words' });
     expect((await up.exit).code).toBe(1);
     expect(up.err).toBe(`CLUSTER_KEY in the environment must be ${rule}: set it so, or unset it.\n`);
   });
 
   it('commands explain a key file that was changed or removed while up runs', async () => {
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     const up = await folder.up();
     const stop = `Put the old key back, or stop it with: kill ${up.pid}\n`;
     const spoils: [() => void, string][] = [
@@ -101,9 +101,9 @@ describe('cluster.key', { timeout: waitMs }, () => {
   });
 });
 
-describe("an instance's log file", { timeout: waitMs }, () => {
+describe("an instance's log file", { timeout: testWaitTimeoutMs }, () => {
   it.runIf(existsSync('/dev/full'))('resumes after a temporary write failure', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     mkdirSync(place('logs'), { recursive: true });
     symlinkSync('/dev/full', place('logs/echo-a-1.log'));
     const up = await folder.up();
@@ -112,15 +112,17 @@ describe("an instance's log file", { timeout: waitMs }, () => {
     );
     unlinkSync(place('logs/echo-a-1.log'));
     await expect
-      .poll(async () => (await folder.run('logs', 'echo-a')).out, { timeout: waitMs })
+      .poll(async () => (await folder.run('logs', 'echo-a')).out, { timeout: testWaitTimeoutMs })
       .toMatch(/^echo-a-1 \| \.\.\. \d+ lines are missing here: this file could not be written\.\n/m);
   });
 });
 
-it("strips control sequences from a service's error output", { timeout: waitMs }, async () => {
-  folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'garish' } }"));
+it("strips control sequences from a service's error output", { timeout: testWaitTimeoutMs }, async () => {
+  folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'garish' } }"));
   folder.start(['up']);
-  await expect.poll(async () => (await folder.run('ps')).out, { timeout: waitMs }).toContain('no disk');
+  await expect
+    .poll(async () => (await folder.run('ps')).out, { timeout: testWaitTimeoutMs })
+    .toContain('no disk');
   const { out } = await folder.run('ps');
   const { err } = await folder.run('restart', 'echo-a');
   for (const text of [out, err]) {

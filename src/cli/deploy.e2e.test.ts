@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../application/service/testing/index.ts';
-import { TestFolder, waitMs } from './testing/harness.ts';
+import { TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
-const patiently = { timeout: waitMs, interval: 200 };
+const patiently = { timeout: testWaitTimeoutMs, interval: 200 };
 
 function project(orders: string, rest = ''): TestFolder {
   const folder = new TestFolder(

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DrillEvent } from '../operations/control/index.ts';
-import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from './testing/harness.ts';
 
-const testMs = 2 * waitMs;
+const testMs = 2 * testWaitTimeoutMs;
 let folder: TestFolder;
 
 /** Returns the distinct states of all processes. */
@@ -11,9 +11,9 @@ const states = async () => [...new Set((await folder.rows()).map(({ state }) => 
 
 describe('holdfast drill on a running topology', { timeout: testMs }, () => {
   beforeAll(async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     await folder.up();
-  }, waitMs);
+  }, testWaitTimeoutMs);
   afterAll(() => folder.close());
 
   it('kills each redundant instance under load, and reports a verdict', async () => {
@@ -158,7 +158,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
 
 describe('holdfast drill', { timeout: testMs }, () => {
   beforeAll(() => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
   });
   afterAll(() => folder.close());
 
@@ -187,7 +187,7 @@ describe('holdfast drill', { timeout: testMs }, () => {
     ['production: true', /^This is a production topology: nothing is broken here on purpose\.\n$/],
     ['faults: false', /^Faults are off here: /],
   ])('refuses to inject faults with %s', async (setting, expected) => {
-    const other = new TestFolder(configText(twoServicesConfig, setting));
+    const other = new TestFolder(fixtureConfigText(twoServicesConfig, setting));
     try {
       await other.up();
       expect(await other.run('drill', 'kill')).toMatchObject({

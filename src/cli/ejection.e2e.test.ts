@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { keyHeader } from '../foundation/std/index.ts';
 import type { UpstreamState } from '../network/calls/index.ts';
-import { startTimeoutMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 import { readClusterKey } from './up/driver/data-folder.ts';
 
 /** Tests manual ejection from load balancing in a real topology: echo with two instances of echo-a. */
@@ -71,7 +71,7 @@ it(
       })
       .toBeGreaterThan(after['echo-a-1'] ?? 0);
   },
-  waitMs,
+  testWaitTimeoutMs,
 );
 
 it(
@@ -81,9 +81,11 @@ it(
     expect(both.map(({ code }) => code).toSorted()).toEqual([0, 1]);
     const ejected = (await folder.rows()).find(({ state }) => state === 'ejected')?.instance ?? '';
     await folder.run('kill', ejected);
-    await expect.poll(async () => (await folder.row(ejected)).state, { timeout: waitMs }).toBe('ready');
+    await expect
+      .poll(async () => (await folder.row(ejected)).state, { timeout: testWaitTimeoutMs })
+      .toBe('ready');
     const { code, err } = await folder.run('eject', 'gateway');
     expect([code, err]).toEqual([1, 'gateway is not ejected: no other instance of gateway takes calls.\n']);
   },
-  waitMs,
+  testWaitTimeoutMs,
 );

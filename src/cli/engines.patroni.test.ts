@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
-import { TestFolder, untilExited, waitMs } from './testing/harness.ts';
-import { postmasterPid, settledPrimary } from './testing/patroni.ts';
+import { TestFolder, testWaitTimeoutMs, untilExited } from './testing/harness.ts';
+import { postmasterPid, waitForPostgresPrimary } from './testing/patroni.ts';
 
 const entry = (name: string) => import.meta.resolve(`holdfast/${name}`);
 const config = `export default {
@@ -49,12 +49,12 @@ it('runs the engines for a service, keeps their data, and leaves no process behi
   const engines = (await folder.rows()).filter(({ role }) => role === 'engine');
   expect(engines.map(({ state }) => state)).toEqual(Array(10).fill('ready'));
   await request('/', 'POST');
-  await expect.poll(() => request('/cached'), { timeout: waitMs }).toEqual(['cached']);
+  await expect.poll(() => request('/cached'), { timeout: testWaitTimeoutMs }).toEqual(['cached']);
   expect((await folder.run('db', 'status')).out).toMatch(/notes +postgres.* primary/);
   const pids = [...enginePids(), ...(await folder.pids())];
-  expect(pids).toContain(postmasterPid(folder, await settledPrimary(folder)));
+  expect(pids).toContain(postmasterPid(folder, await waitForPostgresPrimary(folder)));
   killed.child.kill('SIGKILL');
-  await untilExited(pids, waitMs);
+  await untilExited(pids, testWaitTimeoutMs);
 
   chmodSync(folder.path, 0o700);
   const stopped = await folder.up(['--engines']);

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { withPostgres } from '../operations/engines/index.ts';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
-import { postgresData, postmasterPid, settledPrimary } from './testing/patroni.ts';
+import { postgresDataFolder, postmasterPid, waitForPostgresPrimary } from './testing/patroni.ts';
 
 const failovers = inject('isFull') ? 5 : 2;
 
@@ -48,7 +48,7 @@ const signIn = async (username: string) =>
 
 /** A server writes a timeline history file at the moment of its promotion. */
 function promotedAtMs(node: string): number {
-  const files = globSync(`${postgresData(folder, node)}/pg_wal/*.history`);
+  const files = globSync(`${postgresDataFolder(folder, node)}/pg_wal/*.history`);
   return statSync(files.sort((one, other) => basename(one).localeCompare(basename(other))).at(-1) ?? '')
     .mtimeMs;
 }
@@ -74,12 +74,12 @@ it(`loses and duplicates no write when the primary is killed ${failovers} times`
   ]);
 
   const resumedMs: number[] = [];
-  let primary = await settledPrimary(folder);
+  let primary = await waitForPostgresPrimary(folder);
   const failOver = async (kill: () => Promise<unknown>) => {
     const old = primary;
     await kill();
     // This waits for two streaming replicas, so the old primary has rejoined as one.
-    primary = await settledPrimary(folder);
+    primary = await waitForPostgresPrimary(folder);
     expect(primary).not.toBe(old);
     const atMs = promotedAtMs(primary);
     await expect.poll(() => writtenAtMs.at(-1), { timeout: 30_000 }).toBeGreaterThan(atMs);

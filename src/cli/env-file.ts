@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { adoptKeyFile } from '../foundation/cluster-key/index.ts';
+import { useClusterKeyFile } from '../foundation/cluster-key/index.ts';
 import { parseEnvFile } from '../foundation/std/index.ts';
 import { commandError } from './invocation.ts';
 import { displayPath } from './workspace.ts';
@@ -18,15 +18,15 @@ export function loadEnvFile(configFile: string | undefined, folder: string): voi
   } catch (error) {
     throw commandError(`${displayPath(file, folder)}: ${(error as Error).message}`);
   }
-  followKeyFile(process.env, dirname(configFile));
+  loadClusterKeyFromFile(process.env, dirname(configFile));
 }
 
 /** Sets `CLUSTER_KEY` from `CLUSTER_KEY_FILE`, whose path it makes absolute for child processes. */
-export function followKeyFile(environment: NodeJS.ProcessEnv, folder: string): void {
+export function loadClusterKeyFromFile(environment: NodeJS.ProcessEnv, folder: string): void {
   if (!environment.CLUSTER_KEY_FILE) return;
   environment.CLUSTER_KEY_FILE = resolve(folder, environment.CLUSTER_KEY_FILE);
   try {
-    environment.CLUSTER_KEY = adoptKeyFile(environment.CLUSTER_KEY_FILE);
+    environment.CLUSTER_KEY = useClusterKeyFile(environment.CLUSTER_KEY_FILE);
   } catch (error) {
     throw commandError(`CLUSTER_KEY_FILE ${(error as Error).message}`);
   }

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 const from = (name: string): string => `from '${import.meta.resolve(`holdfast/${name}`)}';`;
 
@@ -49,7 +49,7 @@ it(
     expect((await fetch(sales, { method: 'POST', body: '"tea"' })).status).toBe(204);
 
     const page = await browser.newPage();
-    page.setDefaultTimeout(waitMs);
+    page.setDefaultTimeout(testWaitTimeoutMs);
     await page.goto(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
     await page.getByRole('link', { name: 'APIs' }).click();
     for (const name of [
@@ -65,7 +65,9 @@ it(
     const listed = { code: 0, out: expect.stringMatching(/till +1 +stock +till.sold +tea +1 +no tea/) };
     expect(await events('ls')).toMatchObject(listed);
     expect((await events('retry', 'till', 'all')).out).toBe('Retrying 1 dead letter.\n');
-    await expect.poll(() => events('skip', 'till', '1'), { timeout: waitMs }).toMatchObject({ code: 0 });
+    await expect
+      .poll(() => events('skip', 'till', '1'), { timeout: testWaitTimeoutMs })
+      .toMatchObject({ code: 0 });
     expect(await events('skip', 'till', '1')).toMatchObject({
       code: 1,
       err: 'till has no dead letter 1.\n',

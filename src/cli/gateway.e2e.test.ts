@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
-import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-describe('holdfast gateway', { timeout: waitMs }, () => {
+describe('holdfast gateway', { timeout: testWaitTimeoutMs }, () => {
   it('explain shows the route of a URL, and queries a running gateway for instances', async () => {
-    const config = configText(twoServicesConfig).replace(
+    const config = fixtureConfigText(twoServicesConfig).replace(
       '  load,',
       "  load,\n  routes: [{ prefix: '/a', service: 'echo-a' }],",
     );
@@ -22,7 +22,7 @@ describe('holdfast gateway', { timeout: waitMs }, () => {
   });
 
   it('validate checks the topology or a file, and reports the line of each error', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     expect(await folder.run('gateway', 'validate')).toEqual({
       code: 0,
       out: 'holdfast.config.ts is right: 0 routes to 0 services.\n',

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -70,7 +70,7 @@ it.each(['apis', 'events', 'jobs', 'authentication', 'testing', 'replicated-log'
         await folder.up(['--config', 'free.mjs']);
         gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
       } else if (output === undefined) token = await run();
-      else await expect.poll(run, { timeout: waitMs }).toMatch(patternOf(output));
+      else await expect.poll(run, { timeout: testWaitTimeoutMs }).toMatch(patternOf(output));
     }
   },
   startTimeoutMs,

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Agent, request } from 'undici';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 const module = new URL('./testing/identity-app.ts', import.meta.url).pathname;
 const configOf = (rest = '') => `const service = { module: '${module}' };
@@ -11,7 +11,7 @@ const configOf = (rest = '') => `const service = { module: '${module}' };
     registry: { port: 0 }, gateway: { port: 0 }, collector: { port: 0 }, console: { port: 0 }, ${rest} };`;
 const folder = new TestFolder(configOf());
 const read = (file) => readFileSync(join(folder.data, file), 'utf8');
-const soon = { timeout: waitMs };
+const soon = { timeout: testWaitTimeoutMs };
 let ports: Record<string, number>;
 let consoleUrl: URL;
 

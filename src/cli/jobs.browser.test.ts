@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { startTimeoutMs, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 const mail = `
   import { defineJob, withJobs } from '${import.meta.resolve('holdfast/jobs')}';
@@ -28,7 +28,7 @@ it(
     onTestFinished(() => browser.close());
     const jobs = (...args: string[]) => folder.run('jobs', ...args);
     const shown = (...args: string[]) =>
-      expect.poll(async () => (await jobs(...args)).out, { timeout: waitMs });
+      expect.poll(async () => (await jobs(...args)).out, { timeout: testWaitTimeoutMs });
 
     const { id } = JSON.parse((await jobs('run', 'mail', 'send', '"tea"', '--json')).out);
     await shown('ls').toMatch(
@@ -44,7 +44,7 @@ it(
     });
 
     const page = await browser.newPage();
-    page.setDefaultTimeout(waitMs);
+    page.setDefaultTimeout(testWaitTimeoutMs);
     await page.goto(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
     await page.getByRole('link', { name: 'Jobs' }).click();
     await page.getByRole('button', { name: 'Run now' }).click();

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from './testing/harness.ts';
 
 let folder: TestFolder;
 
-describe('holdfast load on a running topology', { timeout: waitMs }, () => {
+describe('holdfast load on a running topology', { timeout: testWaitTimeoutMs }, () => {
   beforeAll(async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     await folder.up();
-  }, waitMs);
+  }, testWaitTimeoutMs);
   afterAll(() => folder.close());
 
   it('passes the options and instances to the load generator, and shows progress', async () => {
@@ -24,7 +24,9 @@ describe('holdfast load on a running topology', { timeout: waitMs }, () => {
   it('kills an instance, which is started again', async () => {
     const { restarts } = await folder.row('echo-a-2');
     expect(await folder.run('load', 'pair', '--kill', 'echo-a-2')).toMatchObject({ code: 0 });
-    await expect.poll(async () => (await folder.row('echo-a-2')).state, { timeout: waitMs }).toBe('ready');
+    await expect
+      .poll(async () => (await folder.row('echo-a-2')).state, { timeout: testWaitTimeoutMs })
+      .toBe('ready');
     expect((await folder.row('echo-a-2')).restarts).toBe(restarts + 1);
     const unknown = await folder.run('load', 'pair', '--kill', 'echo-c');
     expect(unknown).toMatchObject({ code: 1, err: expect.stringMatching(/^There is no .* echo-c\./) });
@@ -39,9 +41,9 @@ describe('holdfast load on a running topology', { timeout: waitMs }, () => {
   });
 });
 
-describe('holdfast load', { timeout: waitMs }, () => {
+describe('holdfast load', { timeout: testWaitTimeoutMs }, () => {
   beforeAll(() => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
   });
   afterAll(() => folder.close());
 

@@ -5,14 +5,14 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { reservedSystems } from '../operations/topology/index.ts';
 import { builtinCommands } from './builtins/index.ts';
-import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-describe('holdfast --help', { timeout: waitMs }, () => {
+describe('holdfast --help', { timeout: testWaitTimeoutMs }, () => {
   it('lists the commands, system commands, options and examples within 100 columns', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const { code, out, err } = await folder.run('--help');
     expect([code, err]).toEqual([0, '']);
     for (const { summary } of builtinCommands) expect(out).toContain(`  ${summary}\n`);
@@ -41,7 +41,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
   });
 
   it('describes a single command, and the commands of a system', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     expect((await folder.run('logs', '--help')).out).toMatch(
       /--follow[\s\S]*Examples:\n {2}npx holdfast logs -f/,
     );
@@ -60,7 +60,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
   });
 });
 
-describe('command-line usage errors', { timeout: waitMs }, () => {
+describe('command-line usage errors', { timeout: testWaitTimeoutMs }, () => {
   it.each([
     [['pss'], 'There is no command pss. Did you mean ps? See: npx holdfast --help\n'],
     [['pari'], 'There is no command pari. Did you mean pair? See: npx holdfast --help\n'],
@@ -72,15 +72,15 @@ describe('command-line usage errors', { timeout: waitMs }, () => {
     [['up', '--config'], "Option '--config <file>' argument missing. See: npx holdfast up --help\n"],
     [['pair', 'shwo'], "Unknown command 'shwo'. Did you mean show? See: npx holdfast pair --help\n"],
   ])('exits with code 2 and a hint for %j', async (args, expected) => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const { code, out, err } = await folder.run(...args);
     expect([code, out, err]).toEqual([2, '', expected]);
   });
 });
 
-describe('without a running topology', { timeout: waitMs }, () => {
+describe('without a running topology', { timeout: testWaitTimeoutMs }, () => {
   it.each(['ps', 'stop x', 'kill x', 'logs'])('%s exits with code 1 and a hint', async (command) => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const { code, out, err } = await folder.run(...command.split(' '));
     expect([code, out]).toEqual([1, '']);
     expect(err).toMatch(
@@ -90,7 +90,7 @@ describe('without a running topology', { timeout: waitMs }, () => {
 
   it("a system's command still runs", async () => {
     const services = "'echo-a': { main, port: 7001 }";
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     const { code, out } = await folder.run('pair', 'show');
     expect(code).toBe(0);
     expect(JSON.parse(out)).toMatchObject({
@@ -101,7 +101,7 @@ describe('without a running topology', { timeout: waitMs }, () => {
   });
 
   it('finds the config in a folder above', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     mkdirSync(join(folder.path, 'deep'));
     const text = execFileSync(
       process.execPath,

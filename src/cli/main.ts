@@ -4,7 +4,7 @@ import { didYouMean, HoldfastError } from '../foundation/std/index.ts';
 import { builtinCommands } from './builtins/index.ts';
 import { commandError, exitCodes, UsageError } from './invocation.ts';
 import { limits } from './limits.ts';
-import { buildProgram, builtinPrefix, isSystemName, loadCommand } from './program.ts';
+import { buildProgram, builtinPrefix, isSystemName, loadTestCommandName } from './program.ts';
 import { expandSecretPlaceholders } from './secrets.ts';
 import type { LoadedSystems } from './systems.ts';
 import { standardOutputs } from './terminal/output.ts';
@@ -41,7 +41,7 @@ async function run(): Promise<void> {
     const { loadSystems } = await import('./systems.ts');
     systems = await loadSystems(word.options, folder);
     const isHelp = typed.some((each) => each === '-h' || each === '--help');
-    if (word.text === loadCommand) {
+    if (word.text === loadTestCommandName) {
       if (!isHelp) requireLoad(systems, folder);
     } else if (word.text !== undefined && builtin === undefined && !isSystemName(word.text, systems)) {
       throw unknownCommand(word.text, systems);
@@ -73,7 +73,7 @@ function requireLoad({ topology, trouble }: LoadedSystems, folder: string): void
 }
 
 function unknownCommand(name: string, { topology, trouble }: LoadedSystems): UsageError {
-  const names = [...builtinCommands, { name: loadCommand }, ...(topology?.systems ?? [])].map(
+  const names = [...builtinCommands, { name: loadTestCommandName }, ...(topology?.systems ?? [])].map(
     (each) => each.name,
   );
   const guess = didYouMean(name, names);
@@ -101,7 +101,7 @@ function firstWord(args: readonly string[]): FirstWord {
     const arg = args[index] ?? '';
     if (!arg.startsWith('-')) {
       text ??= arg;
-      if (text !== loadCommand) break;
+      if (text !== loadTestCommandName) break;
       continue;
     }
     const [, name, value] = /^--(config|data)(?:=(.*))?$/s.exec(arg) ?? [];

@@ -8,7 +8,7 @@ import type { TerminalOutput } from './terminal/output.ts';
 import { findWorkspace } from './workspace.ts';
 
 /** The options of this command come from the systems, so parsing it needs the config. */
-export const loadCommand = 'load';
+export const loadTestCommandName = 'load';
 
 export const builtinPrefix = 'holdfast:';
 
@@ -110,7 +110,11 @@ function addSystems(program: Command, topology: Topology, surroundings: Surround
 
 /** `holdfast load <system>`, with the options that the system has for it. */
 function addLoads(program: Command, { topology }: LoadedSystems, surroundings: Surroundings): void {
-  const parent = addCommand(program, loadCommand, 'put a system under load, and check the responses')
+  const parent = addCommand(
+    program,
+    loadTestCommandName,
+    'put a system under load, and check the responses',
+  )
     .usage('<system> [options]')
     .helpGroup('Put it to the test:')
     .helpCommand(false)

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../application/service/testing/index.ts';
-import { startTimeoutMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
+import { startTimeoutMs, systemConfigText, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
 function folderWith(config?: string) {
   const folder = new TestFolder(config);
@@ -42,7 +42,7 @@ it(
       const body = JSON.stringify({ name: 'Tux', quantity: 1 });
       return (await at('gateway', '/toystore/orders', { method: 'POST', body })).status;
     };
-    await expect.poll(order, { timeout: waitMs }).toBe(200);
+    await expect.poll(order, { timeout: testWaitTimeoutMs }).toBe(200);
     const statuses = new Set();
     for (const keys of ['old\r\nnew\r\n', 'new\nold', 'no key', '# after old\nnew']) {
       folder.write('keys', keys);
@@ -60,7 +60,7 @@ it(
     expect((await fetch((await folder.run('console')).out.trim())).status).toBe(200);
     // A new process has to make new links, with the new key.
     expect((await folder.run('restart', 'toystore-catalog')).code).toBe(0);
-    await expect.poll(order, { timeout: waitMs }).toBe(200);
+    await expect.poll(order, { timeout: testWaitTimeoutMs }).toBe(200);
     expect(up.out).not.toMatch(/different cluster keys|responded (with status )?401/);
   },
   2 * startTimeoutMs,
@@ -81,7 +81,7 @@ it('two instances in the middle of a rollout accept each other, with either key 
     const body = JSON.stringify({ value: 1, copies: 2 });
     return (await fetch(`http://127.0.0.1:${ports[0]}/kvs/a`, { method: 'PUT', body })).ok;
   };
-  await expect.poll(put, { timeout: waitMs }).toBe(true);
+  await expect.poll(put, { timeout: testWaitTimeoutMs }).toBe(true);
   const get = async () => (await fetch(`http://127.0.0.1:${ports[1]}/kvs/a`)).json();
-  await expect.poll(get, { timeout: waitMs }).toMatchObject({ value: 1 });
+  await expect.poll(get, { timeout: testWaitTimeoutMs }).toMatchObject({ value: 1 });
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../foundation/std/index.ts';
-import { followKeyFile } from './env-file.ts';
+import { loadClusterKeyFromFile } from './env-file.ts';
 import { commandError } from './invocation.ts';
 
 /**
@@ -12,7 +12,7 @@ export function expandSecretPlaceholders(environment: NodeJS.ProcessEnv): void {
   const folder = environment.HOLDFAST_SECRETS;
   const keyName = /^\{secret:(\w[\w.-]*)\}$/.exec(environment.CLUSTER_KEY ?? '')?.[1];
   if (folder && keyName) environment.CLUSTER_KEY_FILE ||= join(folder, keyName);
-  followKeyFile(environment, '.');
+  loadClusterKeyFromFile(environment, '.');
   if (!folder) return;
   for (const [variable, value] of Object.entries(environment)) {
     if (!value?.includes('{secret:')) continue;

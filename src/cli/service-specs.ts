@@ -1,4 +1,4 @@
-import { engineUrl, readEngineLayout } from '../operations/engines/index.ts';
+import { engineUrl, readDatabaseClusterLayout } from '../operations/engines/index.ts';
 import { fillPlaceholders, type ProcessSpec } from '../operations/topology/index.ts';
 import { findRunningSupervisor } from './up/driver/control-client.ts';
 import { loopback } from './up/options.ts';
@@ -10,7 +10,7 @@ export async function serviceSpecs(
 ): Promise<Map<string, ProcessSpec>> {
   const up = await findRunningSupervisor(dataFolder);
   const hasEngines = up.kind === 'running' && up.list.processes.some(({ role }) => role === 'engine');
-  const urlOf = hasEngines ? engineUrl.bind(undefined, readEngineLayout(dataFolder)) : undefined;
+  const urlOf = hasEngines ? engineUrl.bind(undefined, readDatabaseClusterLayout(dataFolder)) : undefined;
   const specs = fillPlaceholders(processes, { host: loopback, dataFolder }, urlOf);
   return new Map(specs.filter(({ role }) => role === 'service').map((spec) => [spec.service, spec]));
 }

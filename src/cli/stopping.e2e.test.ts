@@ -8,11 +8,11 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { freePort } from '../foundation/ports/index.ts';
 import {
   type CliProcess,
-  configText,
+  fixtureConfigText,
   TestFolder,
+  testWaitTimeoutMs,
   twoServicesConfig,
   untilExited,
-  waitMs,
 } from './testing/harness.ts';
 import { isProcessRunning } from './up/driver/processes.ts';
 
@@ -23,11 +23,11 @@ const stubborn = "'echo-a': { main, port: 0, env: { MODE: 'stubborn' } }, 'echo-
 /** This is longer than the window in which repeated signals count as one. */
 const pressAgainMs = 60;
 
-describe('stopping', { timeout: waitMs }, () => {
+describe('stopping', { timeout: testWaitTimeoutMs }, () => {
   it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
     '%s drains the gateway first, the registry late and the collector last',
     async (signal) => {
-      const config = configText(twoServicesConfig);
+      const config = fixtureConfigText(twoServicesConfig);
       folder = new TestFolder(config.replace('collector: false', 'collector: { port: 0, main }'));
       const up = await folder.up();
       const pids = await folder.pids();
@@ -50,7 +50,7 @@ describe('stopping', { timeout: waitMs }, () => {
   );
 
   it('down stops all processes from another terminal', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const up = await folder.up();
     const pids = await folder.pids();
     const { code, out } = await folder.run('down');
@@ -62,7 +62,7 @@ describe('stopping', { timeout: waitMs }, () => {
   });
 
   it('a second Ctrl-C immediately kills the processes that have not stopped', async () => {
-    folder = new TestFolder(configText(stubborn));
+    folder = new TestFolder(fixtureConfigText(stubborn));
     const up = await folder.up();
     const pids = await folder.pids();
     up.child.kill('SIGINT');
@@ -77,7 +77,7 @@ describe('stopping', { timeout: waitMs }, () => {
   });
 
   it('Ctrl-C during startup stops all processes', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'slow' } }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'slow' } }"));
     const up = folder.start(['up']);
     await up.sees(/echo-a-1 \| INFO listening/);
     const pids = await folder.pids();
@@ -88,10 +88,10 @@ describe('stopping', { timeout: waitMs }, () => {
   });
 });
 
-describe('a killed up', { timeout: waitMs }, () => {
+describe('a killed up', { timeout: testWaitTimeoutMs }, () => {
   it('ends all children within 2 s, even if they are paused or ignore SIGTERM', async () => {
     const services = `${stubborn}, 'echo-c': { main, port: 0 }`;
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     const up = await folder.up();
     const pids = await folder.pids();
     expect(pids).toHaveLength(5);
@@ -109,7 +109,7 @@ describe('a killed up', { timeout: waitMs }, () => {
   });
 
   it('spares unrelated processes, and its guard process exits too', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const up = await folder.up();
     const pids = await folder.pids();
     const guards = guardsOf(up.pid);
@@ -123,7 +123,9 @@ describe('a killed up', { timeout: waitMs }, () => {
     const port = await freePort();
     const other = await freePort();
     folder = new TestFolder(
-      configText(`'echo-a': { main, port: ${port}, env: { MODE: 'deaf' } }, b: { main, port: ${other} }`),
+      fixtureConfigText(
+        `'echo-a': { main, port: ${port}, env: { MODE: 'deaf' } }, b: { main, port: ${other} }`,
+      ),
     );
     const first = await folder.up();
     first.child.kill('SIGKILL');
@@ -135,10 +137,10 @@ describe('a killed up', { timeout: waitMs }, () => {
   });
 });
 
-describe("a service's child process", { timeout: waitMs }, () => {
+describe("a service's child process", { timeout: testWaitTimeoutMs }, () => {
   /** Starts `up` and resolves with the pid of a process that echo-a started. */
   const grandchild = async (): Promise<{ up: CliProcess; pid: number }> => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'parent' } }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'parent' } }"));
     const up = await folder.up(['--verbose']);
     await up.sees(/child pid=\d+\n/);
     return { up, pid: Number(/child pid=(\d+)\n/.exec(up.out)?.[1]) };
@@ -163,19 +165,21 @@ describe("a service's child process", { timeout: waitMs }, () => {
   });
 });
 
-describe('the death of a parent process', { timeout: waitMs }, () => {
+describe('the death of a parent process', { timeout: testWaitTimeoutMs }, () => {
   const bin = fileURLToPath(new URL('./bin.mjs', import.meta.url));
   const older = ['/usr/bin/node', '/usr/local/bin/node'].find((file) => existsSync(file));
 
   const allReady = async (): Promise<number[]> => {
-    await expect.poll(() => existsSync(join(folder.data, 'up.json')), { timeout: waitMs }).toBe(true);
+    await expect
+      .poll(() => existsSync(join(folder.data, 'up.json')), { timeout: testWaitTimeoutMs })
+      .toBe(true);
     const states = async (): Promise<string[]> => (await folder.rows()).map(({ state }) => state);
-    await expect.poll(states, { timeout: waitMs }).toEqual(['ready', 'ready', 'ready']);
+    await expect.poll(states, { timeout: testWaitTimeoutMs }).toEqual(['ready', 'ready', 'ready']);
     return folder.pids();
   };
 
   it('stops an up that npm started', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0 }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0 }"));
     folder.write(
       'package.json',
       JSON.stringify({ scripts: { start: `true && "${process.execPath}" "${bin}" up` } }),
@@ -189,7 +193,7 @@ describe('the death of a parent process', { timeout: waitMs }, () => {
   });
 
   it.runIf(older !== undefined)('stops an up that bin.mjs started on another Node', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0 }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0 }"));
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       const launcher = spawn(older ?? '', [bin, 'up'], {
         cwd: folder.path,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
 import {
-  configText,
+  fixtureConfigText,
   startTimeoutMs,
   systemConfigText,
   TestFolder,
@@ -36,7 +36,9 @@ it('certs issues a certificate, renews it with the same CA and hosts, and never 
 
 it('a production topology refuses to expose the cluster key unless the network is trusted', async () => {
   // No machine has this documentation address (RFC 5737), so no port is opened.
-  const { folder } = folderWith(configText(twoServicesConfig, "production: true, host: '192.0.2.1',"));
+  const { folder } = folderWith(
+    fixtureConfigText(twoServicesConfig, "production: true, host: '192.0.2.1',"),
+  );
   expect(await folder.run('up')).toMatchObject({ code: 1, err: expect.stringContaining('trustedNetwork') });
   const trusted = folder.start(['up'], { HOLDFAST_TRUSTED_NETWORK: 'true' });
   await trusted.sees(/On 192\.0\.2\.1: /);

@@ -9,7 +9,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { type Machine, ServiceProcess } from '../application/service/testing/index.ts';
 import { Network } from '../application/service/testing/netns/index.ts';
 import { clusterServerName } from '../foundation/tls/index.ts';
-import { TestAuthority } from '../foundation/tls/testing/index.ts';
+import { TestCertificateAuthority } from '../foundation/tls/testing/index.ts';
 import { fillVariables, resolveTopology } from '../operations/topology/index.ts';
 
 const startMs = 120_000;
@@ -25,7 +25,10 @@ async function bothSystems() {
 
 /** Spreads both systems over three machines. A fourth has the clients. */
 async function startCluster(isSecure: boolean) {
-  const [authority, web] = [new TestAuthority('first CA'), new TestAuthority('web CA')];
+  const [authority, web] = [
+    new TestCertificateAuthority('first CA'),
+    new TestCertificateAuthority('web CA'),
+  ];
   const { folder } = authority;
   const network = await Network.create({ folder, machines: 4, port: 1 });
   const running: ServiceProcess[] = [];
@@ -136,7 +139,7 @@ it('without TLS, a packet capture reveals every secret (control case)', async ()
 it('with mutual TLS, all guarantees hold through a rotation of certificates and CA', async () => {
   const cluster = await startCluster(true);
   const { authority, places, outside } = cluster;
-  const next = new TestAuthority('second CA');
+  const next = new TestCertificateAuthority('second CA');
   onTestFinished(() => next.remove());
   const both = authority.ca.cert + next.ca.cert;
   for (const issue of [

@@ -2,17 +2,17 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-describe('a port that is taken', { timeout: waitMs }, () => {
+describe('a port that is taken', { timeout: testWaitTimeoutMs }, () => {
   it('up names the process that holds the port, and a remedy', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
     const { port } = server.address() as AddressInfo;
-    folder = new TestFolder(configText(`'echo-a': { main, port: ${port} }`));
+    folder = new TestFolder(fixtureConfigText(`'echo-a': { main, port: ${port} }`));
     const { code, err } = await folder.run('up');
     server.close();
     expect(code).toBe(1);
@@ -26,12 +26,12 @@ describe('a port that is taken', { timeout: waitMs }, () => {
   });
 });
 
-describe('a data folder that cannot be written', { timeout: waitMs }, () => {
+describe('a data folder that cannot be written', { timeout: testWaitTimeoutMs }, () => {
   it.each([
     ['below a file', (path: string) => join(path, 'holdfast.config.ts', 'data'), 'ENOTDIR'],
     ['in /proc', () => '/proc/holdfast', 'ENOENT'],
   ])('up fails with a one-line error for a data folder %s', async (_, place, code) => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const data = place(folder.path);
     const { code: exitCode, out, err } = await folder.run('up', '--data', data);
     expect([exitCode, out]).toEqual([1, '']);
@@ -43,26 +43,26 @@ describe('a data folder that cannot be written', { timeout: waitMs }, () => {
   });
 });
 
-it('reports only the taken port among those of a service', { timeout: waitMs }, async () => {
+it('reports only the taken port among those of a service', { timeout: testWaitTimeoutMs }, async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
   const { port } = server.address() as AddressInfo;
-  folder = new TestFolder(configText(`'echo-a': { main, ports: [0, ${port}], instances: 2 }`));
+  folder = new TestFolder(fixtureConfigText(`'echo-a': { main, ports: [0, ${port}], instances: 2 }`));
   const { err } = await folder.run('up');
   server.close();
   expect(err.split('\n')).toHaveLength(2);
   expect(err).toContain(`Port ${port} is taken by`);
 });
 
-describe('config errors', { timeout: waitMs }, () => {
-  const numbered = configText(twoServicesConfig).split('\n');
+describe('config errors', { timeout: testWaitTimeoutMs }, () => {
+  const numbered = fixtureConfigText(twoServicesConfig).split('\n');
   const lineOf = (text: string): number => numbered.findIndex((line) => line.includes(text)) + 1;
   const services = lineOf('services:');
 
   it.each<[string, string, RegExp]>([
     [
       'a wrong value, in the system',
-      configText("'echo-a': { main, port: 0, instances: 'two' }"),
+      fixtureConfigText("'echo-a': { main, port: 0, instances: 'two' }"),
       new RegExp(
         `^holdfast\\.config\\.ts:${services}:53 systems\\[0\\]\\.services\\.echo-a\\.instances: ` +
           'must be a whole number from 1 to 64, not "two"\\n$',
@@ -70,22 +70,22 @@ describe('config errors', { timeout: waitMs }, () => {
     ],
     [
       'an unknown key',
-      configText(twoServicesConfig, 'prodution: true,'),
+      fixtureConfigText(twoServicesConfig, 'prodution: true,'),
       /^holdfast\.config\.ts:19:3 prodution: is not known here\. Did you mean production\?\n$/,
     ],
     [
       'faults in production',
-      configText(twoServicesConfig, 'production: true, faults: true,'),
+      fixtureConfigText(twoServicesConfig, 'production: true, faults: true,'),
       /^holdfast\.config\.ts:19:29 faults: cannot be true together with production: .*refuses faults\n$/,
     ],
     [
       'clashing ports',
-      configText("'echo-a': { main, port: 7000 }, 'echo-b': { main, port: 7000 }"),
+      fixtureConfigText("'echo-a': { main, port: 7000 }, 'echo-b': { main, port: 7000 }"),
       /^holdfast\.config\.ts:7:\d+ .*: echo-a-1 and echo-b-1 would both listen on port 7000: give .*\n$/,
     ],
     [
       'a file that is not there',
-      configText("'echo-a': { main: new URL('./none.ts', import.meta.url), port: 0 }"),
+      fixtureConfigText("'echo-a': { main: new URL('./none.ts', import.meta.url), port: 0 }"),
       /^holdfast\.config\.ts:7:33 systems\[0\]\.services\.echo-a\.main: there is no file none\.ts\n$/,
     ],
     [
@@ -163,7 +163,7 @@ describe('config errors', { timeout: waitMs }, () => {
   });
 
   it('refuses faults from the environment in production', async () => {
-    folder = new TestFolder(configText(twoServicesConfig, 'production: true,'));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig, 'production: true,'));
     const up = folder.start(['up'], { HOLDFAST_FAULTS: 'on' });
     expect((await up.exit).code).toBe(1);
     expect(up.err).toBe('A production topology refuses faults: unset HOLDFAST_FAULTS.\n');
@@ -183,7 +183,7 @@ describe('config errors', { timeout: waitMs }, () => {
   });
 
   it('suggests the closest match for an unknown system', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const { code, err } = await folder.run('up', 'pai');
     expect([code, err]).toEqual([2, 'There is no system pai. Did you mean pair?\n']);
   });

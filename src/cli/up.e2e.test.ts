@@ -1,7 +1,13 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { configText, startTimeoutMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
+import {
+  fixtureConfigText,
+  startTimeoutMs,
+  TestFolder,
+  testWaitTimeoutMs,
+  twoServicesConfig,
+} from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -11,9 +17,9 @@ const answerOf = async (
 ): Promise<{ pid: number; args: string[]; env: Record<string, string> }> =>
   (await fetch(`http://127.0.0.1:${port}/x`)).json() as never;
 
-describe('holdfast up', { timeout: waitMs }, () => {
+describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
   it('starts the registry first, then all others, and prints a table and suggestions', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const up = await folder.up(['--verbose']);
     expect(up.out).toContain('registry | INFO listening');
     expect(up.out).toMatch(/holdfast \| Starting registry, echo-a-1, echo-a-2, echo-b-1, gateway\.\n/);
@@ -35,7 +41,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
   it('gives each process its environment', async () => {
     const services =
       "'echo-a': { main, port: 0, env: { GREETING: 'hi' }, args: ['-d', '1'], weight: 2, zones: ['x'] }";
-    folder = new TestFolder(configText(services));
+    folder = new TestFolder(fixtureConfigText(services));
     await folder.up([], { MINE: '1', HOLDFAST_FAULTS: 'on', HOLDFAST_ZONE: 'not of the topology' });
     const rows = await folder.rows();
     expect(rows.map(({ instance, zone, weight }) => [instance, zone, weight])).toContainEqual([
@@ -77,7 +83,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
   });
 
   it('keeps the key of an earlier run, and takes one from the environment', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0 }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0 }"));
     const keys: (string | undefined)[] = [];
     for (const env of [{}, {}, { CLUSTER_KEY: 'given' }]) {
       const up = await folder.up([], env);
@@ -94,7 +100,9 @@ describe('holdfast up', { timeout: waitMs }, () => {
       print('Look at ' + addressOf('echo-b'));
       addressOf('echo-c');
     }`;
-    folder = new TestFolder(configText(twoServicesConfig).replace('  load,', `  load, demo: ${demo},`));
+    folder = new TestFolder(
+      fixtureConfigText(twoServicesConfig).replace('  load,', `  load, demo: ${demo},`),
+    );
     const up = await folder.up();
     await up.sees(/The demo data of pair is incomplete, .*: There is no echo-c here\./);
     expect(up.out).toContain(`Look at http://127.0.0.1:${(await folder.row('echo-b-1')).port}\n`);
@@ -116,7 +124,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
       print('This is start ' + start);
       if (start === 2) await new Promise(() => {});
     }`;
-    const one = configText("'echo-a': { main, port: 0 }");
+    const one = fixtureConfigText("'echo-a': { main, port: 0 }");
     folder = new TestFolder(one.replace('  load,', `  load, demo: ${demo},`));
     const failed = /pair is incomplete, and the next start resumes loading it: Too slow\./;
     for (const text of [failed, /start 2/, /start 3/, /Ctrl-C stops/]) {
@@ -130,13 +138,15 @@ describe('holdfast up', { timeout: waitMs }, () => {
 
   it('runs only the systems named on the command line', async () => {
     const other = "systems: [pair, defineSystem({ name: 'other', services: { c: { main, port: 0 } } })],";
-    folder = new TestFolder(configText(twoServicesConfig, other).replace('  systems: [pair],\n', ''));
+    folder = new TestFolder(
+      fixtureConfigText(twoServicesConfig, other).replace('  systems: [pair],\n', ''),
+    );
     await folder.up(['other']);
     expect((await folder.rows()).map(({ instance }) => instance)).toEqual(['registry', 'c-1', 'gateway']);
   });
 
   it('prefixes the output lines of each process, and writes them to its log file', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     const up = await folder.up(['--verbose']);
     await up.sees(/echo-a-1 \| INFO ünïcode x{1000}\n/);
     const file = readFileSync(join(folder.data, 'logs', 'echo-a-1.log'), 'utf8');
@@ -144,22 +154,24 @@ describe('holdfast up', { timeout: waitMs }, () => {
   });
 
   it('keeps supervising after its stdout and stderr are closed', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     const up = await folder.up();
     const [before] = await folder.pids();
     up.child.stdout?.destroy();
     up.child.stderr?.destroy();
     const { pid } = await folder.row('echo-a-1');
     expect((await folder.run('kill', 'echo-a-1')).code).toBe(0);
-    await expect.poll(async () => (await folder.row('echo-a-1')).state, { timeout: waitMs }).toBe('ready');
+    await expect
+      .poll(async () => (await folder.row('echo-a-1')).state, { timeout: testWaitTimeoutMs })
+      .toBe('ready');
     expect((await folder.row('echo-a-1')).pid).not.toBe(pid);
     expect((await folder.pids())[0]).toBe(before);
   });
 });
 
-describe('a second holdfast up', { timeout: waitMs }, () => {
+describe('a second holdfast up', { timeout: testWaitTimeoutMs }, () => {
   it('shows the running processes and exits without affecting them', async () => {
-    folder = new TestFolder(configText(twoServicesConfig));
+    folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const first = await folder.up();
     const pids = await folder.pids();
     const { code, out, err } = await folder.run('up');
@@ -173,7 +185,7 @@ describe('a second holdfast up', { timeout: waitMs }, () => {
   });
 
   it('lets exactly one run when both start at the same time', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0 }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0 }"));
     const both = [folder.start(['up']), folder.start(['up'])];
     const loser = await Promise.race(both.map((cli) => cli.exit.then(() => cli)));
     expect(loser.err).toMatch(/^This topology runs already/);
@@ -182,7 +194,7 @@ describe('a second holdfast up', { timeout: waitMs }, () => {
   });
 
   it('runs alongside the first when it has its own data folder', async () => {
-    folder = new TestFolder(configText("'echo-a': { main, port: 0 }"));
+    folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0 }"));
     await folder.up();
     await folder.up(['--data', join(folder.path, 'second')]);
     expect((await folder.run('ps', '--data', 'second')).out).toMatch(/echo-a-1/);

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { badTokens } from './authen/testing/bad-tokens.ts';
 import { RecordingChatClient } from './load/chatter.ts';
-import { RetryingSender } from './load/persistent.ts';
+import { RetryingChatSender } from './load/persistent.ts';
 import { authenGatewayAcceptance } from './testing/authen-acceptance.ts';
-import { changesGatewayAcceptance } from './testing/changes-acceptance.ts';
+import { userChangeGatewayAcceptance } from './testing/changes-acceptance.ts';
 import { chatGatewayAcceptance, newChat, refusedSocketFrames } from './testing/chat-acceptance.ts';
 import { ConcurrentChatUsers } from './testing/crowd.ts';
-import { refusalGatewayAcceptance } from './testing/refusal-acceptance.ts';
-import { badCredentials, expectResponses } from './testing/rows.ts';
-import { serversAcceptance } from './testing/servers-acceptance.ts';
+import { gatewayOutageAcceptance } from './testing/refusal-acceptance.ts';
+import { expectedBadTokenResponse, expectResponses } from './testing/rows.ts';
+import { gatewayAndRegistryAcceptance } from './testing/servers-acceptance.ts';
 import {
   openBarbershopFixture,
   signIn,
@@ -22,7 +22,7 @@ describe('the barbershop behind its gateway', () => {
 
   authenGatewayAcceptance(stage);
   chatGatewayAcceptance(stage);
-  serversAcceptance(stage);
+  gatewayAndRegistryAcceptance(stage);
 
   it('rejects every kind of invalid token over HTTP and WebSocket', async () => {
     const { shop, anna, ben } = stage();
@@ -30,7 +30,7 @@ describe('the barbershop behind its gateway', () => {
     const bad = await badTokens(shop.databaseOf('authen'), anna.token, ben.id);
     for (const [what, token] of bad) {
       const headers = { authorization: `Bearer ${token}` };
-      const refused = [what, ...badCredentials] as const;
+      const refused = [what, ...expectedBadTokenResponse] as const;
       const answers = await Promise.all(
         ['/authen/utilities/check?user_id=1', '/chat/chats/list/my'].map((path) =>
           shop.ask('GET', path, undefined, headers),
@@ -57,7 +57,7 @@ describe('the barbershop behind its gateway', () => {
       text: 'gina is an admin now, and has to sign in again.',
     });
     await expectResponses(stage(), '/authen', before.headers, [
-      ['GET', '/users/list/all', ...badCredentials],
+      ['GET', '/users/list/all', ...expectedBadTokenResponse],
     ]);
     const { id, headers } = await signIn(stage(), 'gina');
     const gina = { id, user_type: 'admin', username: 'gina', ...testUserNames, rating: '0.0' };
@@ -79,8 +79,8 @@ describe('the barbershop behind its gateway', () => {
       new RecordingChatClient(`${url}?after=${seq}`, by.headers);
     const at = (instance: string, by: TestUser) =>
       new RecordingChatClient(`ws://${shop.addressOf(instance)}/chat/${url.slice(-8)}`, by.headers);
-    const first = new RetryingSender(at('chat-1', anna), back(anna));
-    const second = new RetryingSender(at('chat-2', ben), back(ben));
+    const first = new RetryingChatSender(at('chat-1', anna), back(anna));
+    const second = new RetryingChatSender(at('chat-2', ben), back(ben));
     await Promise.all([first, second].map(({ heard }) => heard[0]?.hears('has joined')));
     let killed: Promise<void> | undefined;
     const kill = async (count: number) => {
@@ -134,6 +134,6 @@ describe('the barbershop behind its gateway', () => {
     await other.leave();
   }, 40_000);
 
-  changesGatewayAcceptance(stage);
-  refusalGatewayAcceptance(stage);
+  userChangeGatewayAcceptance(stage);
+  gatewayOutageAcceptance(stage);
 });

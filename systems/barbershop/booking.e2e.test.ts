@@ -1,10 +1,10 @@
 import { afterAll, beforeAll } from 'vitest';
-import { Barbershop } from './testing/barbershop.ts';
+import { BarbershopUnderTest } from './testing/barbershop.ts';
 import { bookingAcceptance } from './testing/booking-acceptance.ts';
 
-let shop: Barbershop;
+let shop: BarbershopUnderTest;
 beforeAll(async () => {
-  shop = await Barbershop.start({ BOOKING_CONFIRM_S: '4' });
+  shop = await BarbershopUnderTest.start({ BOOKING_CONFIRM_S: '4' });
 }, 90_000);
 afterAll(() => shop?.stop(), 30_000);
 

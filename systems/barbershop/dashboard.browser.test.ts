@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { expect, it, onTestFinished } from 'vitest';
 import { demo } from './demo/demo.ts';
-import { Barbershop } from './testing/barbershop.ts';
+import { BarbershopUnderTest } from './testing/barbershop.ts';
 import { BrowserUser } from './testing/visitor.ts';
 
 /** Set SCREENSHOTS to a folder to save screenshots there. */
 it('an admin compares barbers, and a barber sees only their own statistics', async () => {
-  const [shop, browser] = await Promise.all([Barbershop.start(), openBrowser()]);
+  const [shop, browser] = await Promise.all([BarbershopUnderTest.start(), openBrowser()]);
   onTestFinished(() => browser.close().then(() => shop.stop()), 30_000);
   const addressOf = (name: string) =>
     `http://${name === 'gateway' ? shop.gateway : shop.addressOf(`${name}-1`)}`;

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { Barbershop } from './testing/barbershop.ts';
-import { bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { BarbershopUnderTest } from './testing/barbershop.ts';
+import { bookingRequestShortcuts, bookingTimeAt } from './testing/booking.ts';
 import { OpenSearch } from './testing/opensearch.ts';
 
 /** Needs OpenSearch: see testing/opensearch.ts. */
@@ -11,9 +11,9 @@ it('every log line is in OpenSearch exactly once, after its outage and a kill of
   const opensearch = await OpenSearch.create();
   onTestFinished(() => opensearch.remove(), 60_000);
   await opensearch.start();
-  const shop = await Barbershop.start({ ELASTICSEARCH_URL: opensearch.url });
+  const shop = await BarbershopUnderTest.start({ ELASTICSEARCH_URL: opensearch.url });
   onTestFinished(() => shop.stop(), 30_000);
-  const { ask, newBarber, newUser, book, act } = bookingShortcuts(() => ({ shop, isLab: false }));
+  const { ask, newBarber, newUser, book, act } = bookingRequestShortcuts(() => ({ shop, isLab: false }));
   const search = async (body: object) => {
     const init = {
       method: 'POST',

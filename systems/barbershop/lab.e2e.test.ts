@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { authenGatewayAcceptance } from './testing/authen-acceptance.ts';
-import { bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { bookingRequestShortcuts, bookingTimeAt } from './testing/booking.ts';
 import { chatGatewayAcceptance } from './testing/chat-acceptance.ts';
-import { refusalGatewayAcceptance } from './testing/refusal-acceptance.ts';
-import { serversAcceptance } from './testing/servers-acceptance.ts';
+import { gatewayOutageAcceptance } from './testing/refusal-acceptance.ts';
+import { gatewayAndRegistryAcceptance } from './testing/servers-acceptance.ts';
 import { openBarbershopFixture } from './testing/stage.ts';
 
 describe('the barbershop with AUTH=lab, which trusts X-User', () => {
@@ -11,7 +11,7 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
 
   authenGatewayAcceptance(stage);
   chatGatewayAcceptance(stage);
-  serversAcceptance(stage);
+  gatewayAndRegistryAcceptance(stage);
 
   it('logs a warning in every service that authentication is off', () => {
     for (const service of ['registry', 'authen', 'chat', 'booking'])
@@ -19,7 +19,7 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
   });
 
   it('books for the user in X-User, and lets anybody delete an account', async () => {
-    const { newUser, newBarber, book, act, ask, reaches } = bookingShortcuts(stage);
+    const { newUser, newBarber, book, act, ask, reaches } = bookingRequestShortcuts(stage);
     const [anna, ben] = [await newUser(), await newBarber()];
     expect((await ask(undefined, 'GET', '/booking/appointments')).status).toBe(403);
     expect((await act(ben, (await book(anna, ben, bookingTimeAt(10))).body, 'decline')).status).toBe(200);
@@ -29,5 +29,5 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
     await reaches(body.transaction_id, 'aborted');
   }, 30_000);
 
-  refusalGatewayAcceptance(stage);
+  gatewayOutageAcceptance(stage);
 });

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { demo } from './demo/demo.ts';
 import { DemoClient, type DemoUser } from './demo/guest.ts';
 import { sendJsonRequest } from './demo/request.ts';
-import { Barbershop } from './testing/barbershop.ts';
+import { BarbershopUnderTest } from './testing/barbershop.ts';
 import { BrowserUser } from './testing/visitor.ts';
 
 /** Tests the page in a real browser against the whole barbershop. */
@@ -24,14 +24,14 @@ const customer = (username: string, first_name: string, last_name: string): Demo
 };
 const script = '<img src=x onerror=alert(1)>';
 
-let shop: Barbershop;
+let shop: BarbershopUnderTest;
 let gateway: string;
 let browser: Browser;
 let ofBen: DemoClient;
 let barber: BrowserUser;
 
 beforeAll(async () => {
-  [shop, browser] = await Promise.all([Barbershop.start(), openBrowser()]);
+  [shop, browser] = await Promise.all([BarbershopUnderTest.start(), openBrowser()]);
   gateway = `http://${shop.gateway}`;
   await demo({ addressOf: () => gateway, print: () => {} });
   ofBen = await DemoClient.signUp(gateway, ben);

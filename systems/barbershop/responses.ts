@@ -6,7 +6,7 @@ export const detailErrorBody = ({ message, fields }: ApiErrorResponse) => ({
   detail: fields?.[0]?.message ?? message,
 });
 
-export const notAllowed = (): HoldfastError =>
+export const permissionDeniedError = (): HoldfastError =>
   new HoldfastError('permission_denied', 'You are not allowed to do that.');
 
 /** Returns this instance's own address, so that a gateway's clients see which instance responded. */
@@ -16,6 +16,9 @@ export function ownAddressOf({ socket: { localAddress = '', localPort } }: Opera
 }
 
 /** The handler of every service's `status`. */
-export const status = (_: unknown, { name, request }: { name: string; request: OperationRequest }) => ({
+export const handleStatusRequest = (
+  _: unknown,
+  { name, request }: { name: string; request: OperationRequest },
+) => ({
   message: `The instance of ${name}Service running on ${ownAddressOf(request)} is alive!`,
 });

@@ -2,19 +2,19 @@ import { setTimeout } from 'node:timers/promises';
 import { seedOf } from 'holdfast/host/acceptance';
 import { Prng } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
-import { Barbershop } from './testing/barbershop.ts';
+import { BarbershopUnderTest } from './testing/barbershop.ts';
 import { ConcurrentChatUsers } from './testing/crowd.ts';
 
 const killEveryMs = 10_000;
 const kills = 6;
 const instances = 3;
 
-let shop: Barbershop | undefined;
+let shop: BarbershopUnderTest | undefined;
 afterEach(() => shop?.stop());
 
 it('2,000 clients in 200 chats lose and duplicate no message while instances are killed', async () => {
   const prng = new Prng(seedOf(import.meta.url));
-  shop = await Barbershop.start();
+  shop = await BarbershopUnderTest.start();
   const crowd = await ConcurrentChatUsers.gather(shop, {
     pairs: 10,
     chatsEach: 20,

@@ -1,10 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { defineSystem } from 'holdfast/topology';
-import { etlCommand, exportWarehouse } from './analytics/commands.ts';
+import { etlCommand, exportWarehouseCommand } from './analytics/commands.ts';
 import { adminCommand } from './commands/admin.ts';
 import { demoCommand } from './commands/demo.ts';
-import { readsCommand } from './commands/reads.ts';
-import { sayCommand } from './commands/say.ts';
+import { readDistributionCommand } from './commands/reads.ts';
+import { terminalChatCommand } from './commands/say.ts';
 import { AnalyticsApi } from './contracts/analytics.ts';
 import { AuthenApi } from './contracts/authen.ts';
 import { BookingApi } from './contracts/booking.ts';
@@ -99,7 +99,14 @@ export default defineSystem({
     },
     auth: { service: 'authen' },
   },
-  commands: [adminCommand, demoCommand, sayCommand, readsCommand, etlCommand, exportWarehouse],
+  commands: [
+    adminCommand,
+    demoCommand,
+    terminalChatCommand,
+    readDistributionCommand,
+    etlCommand,
+    exportWarehouseCommand,
+  ],
   drill: {
     clients: () => import('./load/drill.ts'),
     bugs: ['double-message', 'early-commit'],

@@ -8,17 +8,17 @@ import { parseId } from './contracts/schemas.ts';
 export const issuerName = 'authen';
 export const tokenAudience = 'gateway';
 
-export const badCredentials = (): HoldfastError =>
+export const invalidCredentialsError = (): HoldfastError =>
   new HoldfastError('unauthenticated', 'Invalid auth. credentials.');
 
-export interface Caller {
+export interface AuthenticatedCaller {
   readonly id: number;
   readonly userType: string;
   readonly session: number;
 }
 
 /** The caller of an operation that lab mode opens to all. */
-export const labModeCaller: Caller = { id: 0, userType: 'admin', session: 0 };
+export const labModeCaller: AuthenticatedCaller = { id: 0, userType: 'admin', session: 0 };
 
 export interface UserDirectory<Who> {
   /** Finds the user whom `X-User` names in lab mode. */
@@ -27,15 +27,17 @@ export interface UserDirectory<Who> {
    * Finds a token's user. A gateway rejects the tokens of ended sessions, but a token may also be sent
    * directly to the service.
    */
-  holder(token: Caller, isDirect: boolean): Promise<Who | undefined>;
+  holder(token: AuthenticatedCaller, isDirect: boolean): Promise<Who | undefined>;
   /** Returns the public keys that verify tokens. By default they are fetched from authen. */
   keys?(): Promise<PublicKeys>;
 }
 
-export type IdentityVerifier<Who extends Caller> = ReturnType<typeof openIdentityVerifier<Who>>;
+export type IdentityVerifier<Who extends AuthenticatedCaller> = ReturnType<
+  typeof openIdentityVerifier<Who>
+>;
 
 /** Identifies users by their tokens, with the error messages that the barbershop's clients expect. */
-export function openIdentityVerifier<Who extends Caller>(
+export function openIdentityVerifier<Who extends AuthenticatedCaller>(
   context: ServiceContext,
   directory: UserDirectory<Who>,
 ) {
@@ -53,7 +55,7 @@ export function openIdentityVerifier<Who extends Caller>(
     const claimed = claimedId === 0 ? undefined : await directory.claimed?.(claimedId);
     if (claimed !== undefined) return { ...claimed, claims: {} };
     const identity = await credentials.identify(headers).catch((error: unknown) => {
-      throw isAnonymous(error) ? badCredentials() : error;
+      throw isUnauthenticatedError(error) ? invalidCredentialsError() : error;
     });
     if (identity === undefined)
       throw new HoldfastError('unauthenticated', 'No auth. credentials provided.');
@@ -64,14 +66,14 @@ export function openIdentityVerifier<Who extends Caller>(
       session: claims.session as number,
     };
     const user = await directory.holder(token, headers[identityHeader] === undefined);
-    if (user === undefined || user.session !== token.session) throw badCredentials();
+    if (user === undefined || user.session !== token.session) throw invalidCredentialsError();
     return { ...user, claims };
   }
 
   return { isLab, gateways, identify, close: gateways.close };
 }
 
-export const isAnonymous = (error: unknown): boolean =>
+export const isUnauthenticatedError = (error: unknown): boolean =>
   error instanceof HoldfastError && error.code === 'unauthenticated';
 
 async function keysAt(calls: ServiceContext['calls']): Promise<PublicKeys> {

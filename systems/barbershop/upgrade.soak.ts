@@ -1,14 +1,14 @@
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { allDayHours, bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { allDayHours, bookingRequestShortcuts, bookingTimeAt } from './testing/booking.ts';
 import { ConcurrentChatUsers } from './testing/crowd.ts';
-import { Rollout } from './testing/rollout.ts';
+import { RollingUpgradeFixture } from './testing/rollout.ts';
 import { signIn, testPassword, testUserNames } from './testing/stage.ts';
 
 /** Signs up and starts a chat, again and again, and records what was acknowledged. */
-function newcomers(shop: Rollout, barberId: number) {
+function newcomers(shop: RollingUpgradeFixture, barberId: number) {
   const record = { accounts: [] as string[], chats: new Set<string>(), failures: [] as string[] };
-  const { ask } = bookingShortcuts(() => ({ shop, isLab: false }));
+  const { ask } = bookingRequestShortcuts(() => ({ shop, isLab: false }));
   const post = async (path: string, body?: object, headers = {}) => {
     const response = await ask(undefined, 'POST', path, body, headers);
     if (response.status < 300) return response.body;
@@ -39,11 +39,11 @@ function newcomers(shop: Rollout, barberId: number) {
 
 /** Needs the release: see testing/rollout.ts. */
 it('a rolling upgrade under load loses nothing and gates features that old instances lack', async () => {
-  const shop = new Rollout();
+  const shop = new RollingUpgradeFixture();
   onTestFinished(() => shop.stop());
   await shop.start();
   const stage = { shop, isLab: false };
-  const { ask, get, newUser, book } = bookingShortcuts(() => stage);
+  const { ask, get, newUser, book } = bookingRequestShortcuts(() => stage);
   const [barber, customer, leaver] = [await newUser('employee'), await newUser(), await newUser()];
   const { username } = await newUser();
   await shop.askInternal('authen-1', 'PUT', `/_holdfast/admins/${username}`);

@@ -6,7 +6,7 @@ import { Health } from 'holdfast/grpc';
 import { ServiceProcess } from 'holdfast/service/testing';
 import type { CommandContext } from 'holdfast/topology';
 import { afterEach, describe, expect, it } from 'vitest';
-import { delayCommand } from './commands.ts';
+import { echoDelayCommand } from './commands.ts';
 import { EchoReplySchema, EchoRequestSchema, HealthCheckReplySchema } from './gen/service_a_pb.js';
 import { clampDelay, parseDelayArgument } from './service-a/delay.ts';
 import { readCallProtocol } from './service-b/via.ts';
@@ -192,7 +192,7 @@ describe('service B alone', () => {
 it.each(['-1', 'soon', ''])('`holdfast echo delay` refuses %j', async (seconds) => {
   const complaints: string[] = [];
   const context = { args: [seconds], complain: (line: string) => complaints.push(line) };
-  expect(await delayCommand.run(context as unknown as CommandContext)).toBe(2);
+  expect(await echoDelayCommand.run(context as unknown as CommandContext)).toBe(2);
   expect(complaints).toEqual([`The delay must be a number of seconds from 0 to 5, not "${seconds}".`]);
 });
 

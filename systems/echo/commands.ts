@@ -1,7 +1,7 @@
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 
 /** `holdfast echo call hello`: sends a message through B to A. */
-export const callCommand: SystemCommand = {
+export const echoCallCommand: SystemCommand = {
   name: 'call',
   summary: 'have echo-b pass a message on to echo-a, and show what comes back',
   usage: '<message>',
@@ -20,7 +20,7 @@ export const callCommand: SystemCommand = {
 };
 
 /** `holdfast echo delay 2`: makes A slow while it runs. */
-export const delayCommand: SystemCommand = {
+export const echoDelayCommand: SystemCommand = {
   name: 'delay',
   summary: 'let every echo of echo-a wait, up to 5 seconds; without a number, show how long it waits',
   usage: '[seconds]',

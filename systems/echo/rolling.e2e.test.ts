@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { runKeepAliveClients } from './testing/keep-alive.ts';
-import { grpcLoadUntil, loadUntil, postLoadUntil } from './testing/load.ts';
+import { runEchoLoadUntil, runGrpcLoadUntil, runPostLoadUntil } from './testing/load.ts';
 import { RunningTopology } from './testing/topology.ts';
 
 let topology: RunningTopology | undefined;
@@ -21,17 +21,17 @@ describe('a rolling restart, B calling A over gRPC', () => {
 
     const restartA = running.restart('echo-a');
     const ofA = await Promise.all([
-      loadUntil(viaGateway, 30, restartA),
-      postLoadUntil(`${gateway}/echo-a/echo`, 20, restartA),
-      grpcLoadUntil(gateway, 50, restartA),
-      ...direct.map((url) => loadUntil(url, 25, restartA)),
+      runEchoLoadUntil(viaGateway, 30, restartA),
+      runPostLoadUntil(`${gateway}/echo-a/echo`, 20, restartA),
+      runGrpcLoadUntil(gateway, 50, restartA),
+      ...direct.map((url) => runEchoLoadUntil(url, 25, restartA)),
       runKeepAliveClients(viaGateway, 1, restartA),
     ]);
     await restartA;
     const restartB = running.restart('echo-b');
     const ofB = await Promise.all([
-      loadUntil(viaGateway, 80, restartB),
-      postLoadUntil(viaGateway, 20, restartB),
+      runEchoLoadUntil(viaGateway, 80, restartB),
+      runPostLoadUntil(viaGateway, 20, restartB),
       runKeepAliveClients(viaGateway, 1, restartB),
     ]);
     await restartB;

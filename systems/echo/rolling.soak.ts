@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { runKeepAliveClients } from './testing/keep-alive.ts';
-import { loadUntil, postLoadUntil } from './testing/load.ts';
+import { runEchoLoadUntil, runPostLoadUntil } from './testing/load.ts';
 import type { LoadResult } from './testing/tally.ts';
 import { RunningTopology } from './testing/topology.ts';
 
@@ -30,9 +30,9 @@ it.each(['http', 'grpc'] as const)(
     const [gateway = ''] = running.addressesOf('gateway');
     const restarted = restartTenTimes(running, 'echo-a');
     const results = await Promise.all([
-      loadUntil(`${gateway}/echo-b/call-echo`, 100, restarted),
-      postLoadUntil(`${gateway}/echo-a/echo`, 50, restarted),
-      ...running.addressesOf('echo-b').map((each) => loadUntil(`${each}/call-echo`, 75, restarted)),
+      runEchoLoadUntil(`${gateway}/echo-b/call-echo`, 100, restarted),
+      runPostLoadUntil(`${gateway}/echo-a/echo`, 50, restarted),
+      ...running.addressesOf('echo-b').map((each) => runEchoLoadUntil(`${each}/call-echo`, 75, restarted)),
     ]);
     await restarted;
     expectNoFailure(results, 3_000);
@@ -48,8 +48,8 @@ it.each(['http', 'grpc'] as const)(
     const [gateway = ''] = running.addressesOf('gateway');
     const restarted = restartTenTimes(running, 'echo-b');
     const results = await Promise.all([
-      loadUntil(`${gateway}/echo-b/call-echo`, 250, restarted),
-      postLoadUntil(`${gateway}/echo-b/call-echo`, 50, restarted),
+      runEchoLoadUntil(`${gateway}/echo-b/call-echo`, 250, restarted),
+      runPostLoadUntil(`${gateway}/echo-b/call-echo`, 50, restarted),
     ]);
     await restarted;
     expectNoFailure(results, 3_000);

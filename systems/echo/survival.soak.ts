@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { EchoTestCluster } from './testing/cluster.ts';
-import { loadUntil } from './testing/load.ts';
+import { runEchoLoadUntil } from './testing/load.ts';
 
 let cluster: EchoTestCluster | undefined;
 
@@ -22,7 +22,7 @@ it('no request fails when the registry is down for 30 s at 200 requests/s', asyn
     await made.restartRegistry();
     await pass(10_000);
   })();
-  const { failures, sent } = await loadUntil(made.callEcho, 200, stop);
+  const { failures, sent } = await runEchoLoadUntil(made.callEcho, 200, stop);
   expect(failures).toEqual([]);
   expect(sent).toBeGreaterThan(8_000);
 }, 120_000);
@@ -40,7 +40,7 @@ it.each(['http', 'grpc'] as const)(
         live.push(await made.startA((round % 2) + 1));
       }
     })();
-    const { failures, sent } = await loadUntil(made.callEcho, 200, stop);
+    const { failures, sent } = await runEchoLoadUntil(made.callEcho, 200, stop);
     expect(failures).toEqual([]);
     expect(sent).toBeGreaterThan(6_000);
   },

@@ -1,5 +1,5 @@
 import { defineSystem } from 'holdfast/topology';
-import { callCommand, delayCommand } from './commands.ts';
+import { echoCallCommand, echoDelayCommand } from './commands.ts';
 
 export default defineSystem({
   name: 'echo',
@@ -14,7 +14,7 @@ export default defineSystem({
     // A gRPC route, whose path is the procedure's name.
     { prefix: '/serviceA.ServiceA', keepPrefix: true, service: 'echo-a' },
   ],
-  commands: [callCommand, delayCommand],
+  commands: [echoCallCommand, echoDelayCommand],
   drill: { clients: () => import('./load/drill.ts') },
   try: ['curl "{echo-b}/call-echo?msg=hello"', 'curl "{gateway}/echo-b/call-echo?msg=hi"'],
 });

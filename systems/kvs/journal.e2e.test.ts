@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort, until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { get, KvsTestCluster, put, responseCausalMetadataOf } from './testing/cluster.ts';
+import { getKeyValue, KvsTestCluster, putKeyValue, responseCausalMetadataOf } from './testing/cluster.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
@@ -54,14 +54,20 @@ it('a replica recovers corrupted records from its peers', { timeout: limits.test
   const [first, second] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
   let metadata: unknown = null;
   for (const key of ['before', 'hit-by-damage', 'after']) {
-    metadata = responseCausalMetadataOf(await put(first, key, 1, metadata));
+    metadata = responseCausalMetadataOf(await putKeyValue(first, key, 1, metadata));
   }
-  await until(async () => (await get(second, 'after', metadata)).status === 200, 'the second has it');
+  await until(
+    async () => (await getKeyValue(second, 'after', metadata)).status === 200,
+    'the second has it',
+  );
   await first.kill();
   await damage(path.join(cluster.folderOf(first), 'journal'), 'hit-by-damage');
   await first.start();
   await first.line(/status=damaged/);
   for (const key of ['before', 'hit-by-damage', 'after']) {
-    await until(async () => (await get(first, key, metadata)).status === 200, `it has ${key} again`);
+    await until(
+      async () => (await getKeyValue(first, key, metadata)).status === 200,
+      `it has ${key} again`,
+    );
   }
 });

@@ -1,6 +1,12 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { fetchClusterView, get, KvsTestCluster, put, responseCausalMetadataOf } from './testing/cluster.ts';
+import {
+  fetchClusterView,
+  getKeyValue,
+  KvsTestCluster,
+  putKeyValue,
+  responseCausalMetadataOf,
+} from './testing/cluster.ts';
 import type { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
@@ -23,7 +29,7 @@ beforeAll(async () => {
   [first, second, third] = [cluster.at(0), cluster.at(1), cluster.at(2)];
   metadata = null;
   for (let count = 0; count < keys; count++) {
-    metadata = responseCausalMetadataOf(await put(first, `k${count}`, count, metadata));
+    metadata = responseCausalMetadataOf(await putKeyValue(first, `k${count}`, count, metadata));
   }
 }, limits.testMs);
 
@@ -49,14 +55,14 @@ async function start(replica: KvsInstanceProcess, token: unknown): Promise<numbe
   const isComplete = async (): Promise<boolean> => {
     const views = await Promise.all([...others, replica].map(fetchClusterView));
     if (!views.every((view) => view.includes(replica.address))) return false;
-    return (await get(replica, 'k0', token)).status === 200;
+    return (await getKeyValue(replica, 'k0', token)).status === 200;
   };
   return until(isComplete, `${replica.address} is complete`);
 }
 
 async function expectAll(replica: KvsInstanceProcess, token: unknown): Promise<void> {
   for (let count = 0; count < keys; count++) {
-    expect((await get(replica, `k${count}`, token)).body.value).toBe(count);
+    expect((await getKeyValue(replica, `k${count}`, token)).body.value).toBe(count);
   }
 }
 
@@ -80,11 +86,11 @@ describe('a replica that dies', () => {
     async (disk) => {
       await third.kill();
       await until(() => areViews([first, second], [first, second]), 'the views are without it', goneMs);
-      const meanwhile = responseCausalMetadataOf(await put(first, disk, 1, metadata));
+      const meanwhile = responseCausalMetadataOf(await putKeyValue(first, disk, 1, metadata));
       if (disk === 'an empty disk') await cluster.wipe(third);
       expect(await start(third, meanwhile)).toBeLessThan(joinedMs);
       await expectAll(third, meanwhile);
-      expect((await get(third, disk, meanwhile)).body.value).toBe(1);
+      expect((await getKeyValue(third, disk, meanwhile)).body.value).toBe(1);
     },
   );
 });
@@ -123,8 +129,9 @@ it('a replica that was removed stays out until it is added again or started agai
   expect((await second.ask('PUT', '/view', body)).status).toBe(201);
   await until(isIn, 'it is in again', backMs);
   // Adding it only starts the rejoin, which is complete once it has the writes that it missed.
-  const written = responseCausalMetadataOf(await put(first, 'meanwhile', 1));
-  const isBack = async (): Promise<boolean> => (await get(third, 'meanwhile', written)).status === 200;
+  const written = responseCausalMetadataOf(await putKeyValue(first, 'meanwhile', 1));
+  const isBack = async (): Promise<boolean> =>
+    (await getKeyValue(third, 'meanwhile', written)).status === 200;
   await until(isBack, 'it takes part again');
 
   expect((await second.ask('DELETE', '/view', body)).status).toBe(200);
@@ -141,7 +148,7 @@ it('acknowledged writes survive kill -9 of all replicas at once', {
   let isOver = false;
   const writers = cluster.replicas.map(async (replica, index) => {
     for (let count = 0; !isOver; count++) {
-      const told = await put(replica, `w${index}-${count}`, count).catch(() => undefined);
+      const told = await putKeyValue(replica, `w${index}-${count}`, count).catch(() => undefined);
       if (told?.status === 201) written.set(`w${index}-${count}`, count);
     }
   });
@@ -151,11 +158,14 @@ it('acknowledged writes survive kill -9 of all replicas at once', {
   await Promise.all([...writers, ...dying]);
   await Promise.all(cluster.replicas.map((replica) => replica.start()));
   for (const [key, value] of written) {
-    expect((await get(cluster.at(Number(key[1])), key)).body.value).toBe(value);
+    expect((await getKeyValue(cluster.at(Number(key[1])), key)).body.value).toBe(value);
   }
   for (const replica of cluster.replicas) {
     for (const [key, value] of written) {
-      await until(async () => (await get(replica, key)).body.value === value, `${key} is everywhere`);
+      await until(
+        async () => (await getKeyValue(replica, key)).body.value === value,
+        `${key} is everywhere`,
+      );
     }
   }
 });

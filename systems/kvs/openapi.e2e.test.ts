@@ -4,7 +4,7 @@ import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { addKeyRoutes } from './replica/key-routes.ts';
 import { addStatelessRoutes } from './replica/plain-routes.ts';
-import { addViewRoutes } from './replica/view-routes.ts';
+import { addMembershipRoutes } from './replica/view-routes.ts';
 import { KvsTestCluster } from './testing/cluster.ts';
 import { contractViolationsOf, documentedResponses, documentedRoutes } from './testing/contract.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
@@ -155,7 +155,7 @@ it('the OpenAPI document lists exactly the registered routes', async () => {
   });
   const untouched = {} as never;
   addKeyRoutes(app, untouched, { isReplicated: true } as never);
-  addViewRoutes(app, untouched, { requireKey: (_request, _reply, done) => done() });
+  addMembershipRoutes(app, untouched, { requireKey: (_request, _reply, done) => done() });
   addStatelessRoutes(app);
   await app.ready();
   expect(documentedRoutes().toSorted()).toEqual(found.toSorted());

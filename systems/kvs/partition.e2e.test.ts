@@ -3,9 +3,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import {
   deleteKey,
   fetchClusterView,
-  get,
+  getKeyValue,
   KvsTestCluster,
-  put,
+  putKeyValue,
   responseCausalMetadataOf,
 } from './testing/cluster.ts';
 import type { KvsInstanceProcess } from './testing/instance.ts';
@@ -36,9 +36,9 @@ afterAll(() => cluster?.stop());
 
 /** Writes a key and returns its metadata once every replica covers it. */
 async function common(key: string, value: unknown): Promise<unknown> {
-  const metadata = responseCausalMetadataOf(await put(alone, key, value));
+  const metadata = responseCausalMetadataOf(await putKeyValue(alone, key, value));
   for (const replica of others) {
-    await until(async () => (await get(replica, key, metadata)).status === 200, `all have ${key}`);
+    await until(async () => (await getKeyValue(replica, key, metadata)).status === 200, `all have ${key}`);
   }
   return metadata;
 }
@@ -52,8 +52,8 @@ describe('a replica partitioned from all others', () => {
     const latenciesMs: number[] = [];
     for (let count = 0; count < 50; count++) {
       const startedMs = performance.now();
-      const written = await put(alone, `k${count}`, count, metadata);
-      const read = await get(alone, `k${count}`, responseCausalMetadataOf(written));
+      const written = await putKeyValue(alone, `k${count}`, count, metadata);
+      const read = await getKeyValue(alone, `k${count}`, responseCausalMetadataOf(written));
       latenciesMs.push(performance.now() - startedMs);
       expect([written.status, read.status]).toEqual([201, 200]);
       metadata = responseCausalMetadataOf(read);
@@ -68,7 +68,7 @@ describe('a replica partitioned from all others', () => {
     await cluster.isolate(alone);
     const told = await alone.ask('PUT', '/kvs/copies', { value: 1, copies: 2 });
     expect(told).toMatchObject({ status: 202, body: { result: 'created', replication: 'unconfirmed' } });
-    expect((await get(alone, 'copies', responseCausalMetadataOf(told))).status).toBe(200);
+    expect((await getKeyValue(alone, 'copies', responseCausalMetadataOf(told))).status).toBe(200);
   });
 
   it('a partitioned replica and its peers drop each other, then reconnect after healing', {
@@ -96,14 +96,14 @@ describe('a healed partition', () => {
     const [b] = others;
     const before = await common('x', 'old');
     await cluster.isolateForLong(alone);
-    const after = responseCausalMetadataOf(await put(alone, 'x', 'new', before));
+    const after = responseCausalMetadataOf(await putKeyValue(alone, 'x', 'new', before));
     await cluster.heal();
     const healedMs = performance.now();
     let stale = 0;
-    let newer = await get(b, 'x', after);
-    for (; newer.status !== 200; newer = await get(b, 'x', after)) {
+    let newer = await getKeyValue(b, 'x', after);
+    for (; newer.status !== 200; newer = await getKeyValue(b, 'x', after)) {
       expect(newer.status).toBe(503);
-      const older = await get(b, 'x', before);
+      const older = await getKeyValue(b, 'x', before);
       expect(older.status).toBe(200);
       if (older.body.value === 'old') stale++;
       expect(performance.now() - healedMs).toBeLessThan(backMs);
@@ -121,34 +121,42 @@ describe('a healed partition', () => {
   }, async () => {
     const [b] = others;
     const base = await common('both', 0);
-    expect((await put(alone, 'deleted', 1, base)).status).toBe(201);
+    expect((await putKeyValue(alone, 'deleted', 1, base)).status).toBe(201);
     await cluster.isolateForLong(alone);
     const left = responseCausalMetadataOf(
-      await put(alone, 'left', 1, responseCausalMetadataOf(await put(alone, 'both', 'a', base))),
+      await putKeyValue(
+        alone,
+        'left',
+        1,
+        responseCausalMetadataOf(await putKeyValue(alone, 'both', 'a', base)),
+      ),
     );
     expect((await deleteKey(alone, 'deleted', left)).status).toBe(200);
     const right = responseCausalMetadataOf(
-      await put(b, 'right', 2, responseCausalMetadataOf(await put(b, 'both', 'b', base))),
+      await putKeyValue(b, 'right', 2, responseCausalMetadataOf(await putKeyValue(b, 'both', 'b', base))),
     );
     // A write that one replica refuses for missing dependencies still reaches it later by replication.
-    expect((await put(alone, 'refused', 1, right)).status).toBe(503);
-    const refused = responseCausalMetadataOf(await put(b, 'refused', 1, right));
+    expect((await putKeyValue(alone, 'refused', 1, right)).status).toBe(503);
+    const refused = responseCausalMetadataOf(await putKeyValue(b, 'refused', 1, right));
     const member = { 'socket-address': '127.0.0.1:1' };
     expect((await alone.ask('PUT', '/view', member)).status).toBe(201);
     await cluster.heal();
     const healedMs = performance.now();
     for (const replica of cluster.replicas) {
       const has = async (key: string, metadata: unknown, value: unknown): Promise<void> => {
-        const isThere = async () => (await get(replica, key, metadata)).body.value === value;
+        const isThere = async () => (await getKeyValue(replica, key, metadata)).body.value === value;
         await until(isThere, `${key} is everywhere`, healedMs + backMs - performance.now());
       };
       await has('left', left, 1);
       await has('right', right, 2);
       await has('refused', refused, 1);
-      await until(async () => (await get(replica, 'deleted')).status === 404, 'the delete is everywhere');
+      await until(
+        async () => (await getKeyValue(replica, 'deleted')).status === 404,
+        'the delete is everywhere',
+      );
       expect((await replica.ask('PUT', '/view', member)).status).toBe(200);
     }
-    const decided = await Promise.all(cluster.replicas.map((replica) => get(replica, 'both')));
+    const decided = await Promise.all(cluster.replicas.map((replica) => getKeyValue(replica, 'both')));
     expect(new Set(decided.map(({ body }) => body.value)).size).toBe(1);
   });
 });

@@ -1,6 +1,12 @@
 import { type ServiceResponse, until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { deleteKey, get, KvsTestCluster, put, responseCausalMetadataOf } from './testing/cluster.ts';
+import {
+  deleteKey,
+  getKeyValue,
+  KvsTestCluster,
+  putKeyValue,
+  responseCausalMetadataOf,
+} from './testing/cluster.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests the responses of three healthy replicas. */
@@ -27,17 +33,19 @@ const uncovered = { error: 'Causal dependencies not satisfied; try again later' 
 
 describe('a key on several replicas', () => {
   it('a key is created, replaced, read and deleted in causal order on any replica', async () => {
-    const created = await covered(() => put(cluster.at(0), 'a', { n: 1 }));
+    const created = await covered(() => putKeyValue(cluster.at(0), 'a', { n: 1 }));
     expect(created).toMatchObject({ status: 201, body: { result: 'created' } });
-    const found = await covered(() => get(cluster.at(1), 'a', responseCausalMetadataOf(created)));
+    const found = await covered(() => getKeyValue(cluster.at(1), 'a', responseCausalMetadataOf(created)));
     expect(found).toMatchObject({ status: 200, body: { result: 'found', value: { n: 1 } } });
-    const replaced = await covered(() => put(cluster.at(2), 'a', null, responseCausalMetadataOf(found)));
+    const replaced = await covered(() =>
+      putKeyValue(cluster.at(2), 'a', null, responseCausalMetadataOf(found)),
+    );
     expect(replaced).toMatchObject({ status: 200, body: { result: 'replaced' } });
-    const again = await covered(() => get(cluster.at(0), 'a', responseCausalMetadataOf(replaced)));
+    const again = await covered(() => getKeyValue(cluster.at(0), 'a', responseCausalMetadataOf(replaced)));
     expect(again.text).toMatch(/^\{"result":"found","value":null,"causal-metadata":"[\w-]+"\}$/);
     const deleted = await covered(() => deleteKey(cluster.at(1), 'a', responseCausalMetadataOf(again)));
     expect(deleted).toMatchObject({ status: 200, body: { result: 'deleted' } });
-    const gone = await covered(() => get(cluster.at(2), 'a', responseCausalMetadataOf(deleted)));
+    const gone = await covered(() => getKeyValue(cluster.at(2), 'a', responseCausalMetadataOf(deleted)));
     expect(gone).toMatchObject({ status: 404, body: { error: 'Key does not exist' } });
     const twice = await covered(() => deleteKey(cluster.at(2), 'a', responseCausalMetadataOf(gone)));
     expect(twice).toMatchObject({ status: 404, body: { error: 'Key does not exist' } });
@@ -50,12 +58,12 @@ describe('a key on several replicas', () => {
     const told = await cluster.at(0).ask('GET', '/kvs/never');
     expect(told).toMatchObject({ status: 404, body: { 'causal-metadata': '' } });
     for (const metadata of [null, undefined, '']) {
-      expect((await get(cluster.at(0), 'never', metadata)).status).toBe(404);
+      expect((await getKeyValue(cluster.at(0), 'never', metadata)).status).toBe(404);
     }
   });
 
   it('takes metadata from a header, but prefers that of the body', async () => {
-    const token = String(responseCausalMetadataOf(await put(cluster.at(0), 'header', 1)));
+    const token = String(responseCausalMetadataOf(await putKeyValue(cluster.at(0), 'header', 1)));
     const headers = { 'causal-metadata': token };
     const byHeader = () => cluster.at(1).ask('GET', '/kvs/header', undefined, headers);
     expect((await covered(byHeader)).status).toBe(200);
@@ -72,18 +80,18 @@ describe('a key on several replicas', () => {
     ['long', 'A'.repeat(500_000)],
     ['of a replica that does not exist', 'AQEAAan12Y9gvUceAw'],
   ])('returns 503 on reads and writes when the metadata is %s', async (_what, metadata) => {
-    for (const ask of [get, deleteKey]) {
+    for (const ask of [getKeyValue, deleteKey]) {
       const startedMs = performance.now();
       const told = await ask(cluster.at(0), 'a', metadata);
       expect(told).toMatchObject({ status: 503, body: uncovered });
       expect(told.headers.get('retry-after')).toBe('1');
       expect(performance.now() - startedMs).toBeLessThan(2_000);
     }
-    expect(await put(cluster.at(0), 'refused', 1, metadata)).toMatchObject({
+    expect(await putKeyValue(cluster.at(0), 'refused', 1, metadata)).toMatchObject({
       status: 503,
       body: uncovered,
     });
-    expect((await get(cluster.at(0), 'refused')).status).toBe(404);
+    expect((await getKeyValue(cluster.at(0), 'refused')).status).toBe(404);
   });
 });
 
@@ -103,7 +111,7 @@ describe('the copies option', () => {
         status: 400,
         body: { error: 'copies must be a whole number from 1 to 3, the number of replicas' },
       });
-      expect((await get(cluster.at(0), 'refused')).status).toBe(404);
+      expect((await getKeyValue(cluster.at(0), 'refused')).status).toBe(404);
     },
   );
 });
@@ -112,7 +120,7 @@ describe('a key listing', () => {
   it('a key listing is paginated in key order and returns the causal metadata', async () => {
     let metadata: unknown = null;
     for (const key of ['list/c', 'list/a', 'list/b', 'lisz']) {
-      metadata = responseCausalMetadataOf(await put(cluster.at(0), key, 1, metadata));
+      metadata = responseCausalMetadataOf(await putKeyValue(cluster.at(0), key, 1, metadata));
     }
     const list = (query: string) =>
       cluster.at(1).ask('GET', `/kvs?${query}`, { 'causal-metadata': metadata });

@@ -1,7 +1,7 @@
 import { defineSystem } from 'holdfast/topology';
 import { deleteCommand, getCommand, putCommand } from './commands/key-commands.ts';
-import { tokenCommand } from './commands/token-command.ts';
-import { viewCommand } from './commands/view-command.ts';
+import { causalTokenCommand } from './commands/token-command.ts';
+import { clusterViewCommand } from './commands/view-command.ts';
 
 export default defineSystem({
   name: 'kvs',
@@ -16,7 +16,7 @@ export default defineSystem({
     },
   },
   routes: [{ prefix: '/kvs-service', service: 'kvs' }],
-  commands: [putCommand, getCommand, deleteCommand, viewCommand, tokenCommand],
+  commands: [putCommand, getCommand, deleteCommand, clusterViewCommand, causalTokenCommand],
   drill: { clients: () => import('./load/drill.ts'), stores: ['kvs'] },
   try: [
     'npx holdfast kvs put greeting \'"hello"\'',

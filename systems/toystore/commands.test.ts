@@ -3,12 +3,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { SystemCommand } from 'holdfast/topology';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { buyCommand, orderCommand, toysCommand } from './commands.ts';
-import { StandInStore } from './load/testing/store.ts';
+import { buyCommand, listToysCommand, orderCommand } from './commands.ts';
+import { FakeToystore } from './load/testing/store.ts';
 
-let store: StandInStore;
+let store: FakeToystore;
 beforeAll(async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
 });
 afterAll(() => store.close());
 
@@ -32,8 +32,8 @@ async function told(command: SystemCommand, args: readonly string[], address = s
 
 it('shows toys, takes an order, and looks it up', async () => {
   const lego = 'Lego & "Co"      1.00   10000 left';
-  expect(await told(toysCommand, [])).toEqual([0, expect.arrayContaining([lego]), []]);
-  expect(await told(toysCommand, ['Lego & "Co"'])).toEqual([0, [lego], []]);
+  expect(await told(listToysCommand, [])).toEqual([0, expect.arrayContaining([lego]), []]);
+  expect(await told(listToysCommand, ['Lego & "Co"'])).toEqual([0, [lego], []]);
   const hint = 'Look it up with: npx holdfast toystore order 0';
   expect(await told(buyCommand, ['Tux', '2'])).toEqual([0, [`Order 0: 2 Tux. ${hint}`], []]);
   expect(await told(orderCommand, ['0'])).toEqual([0, ['Order 0: 2 Tux'], []]);
@@ -41,7 +41,7 @@ it('shows toys, takes an order, and looks it up', async () => {
 });
 
 it.each([
-  [toysCommand, ['a', 'b'], 'toys [name]'],
+  [listToysCommand, ['a', 'b'], 'toys [name]'],
   [buyCommand, [], 'buy <name> [quantity]'],
   [buyCommand, ['Tux', '-1'], 'buy <name> [quantity]'],
   [orderCommand, ['x'], 'order <number>'],
@@ -72,6 +72,6 @@ it('buy retries a dropped connection with the same key and reports an unknown ou
 });
 
 it('explains how to start the store when it is unreachable', async () => {
-  const [code, , err] = await told(toysCommand, [], 'http://127.0.0.1:1');
+  const [code, , err] = await told(listToysCommand, [], 'http://127.0.0.1:1');
   expect([code, err]).toEqual([1, [expect.stringMatching(/cannot be reached .* Nothing runs: start it/)]]);
 });

@@ -4,7 +4,7 @@ import type { Order, Product } from './front-end/contract.ts';
 import { loadOptions } from './load/settings.ts';
 
 /** `holdfast toystore toys`: the catalog as customers see it. */
-export const toysCommand: SystemCommand = {
+export const listToysCommand: SystemCommand = {
   name: 'toys',
   summary: 'show the toys with their prices, and how many are left',
   usage: '[name]',

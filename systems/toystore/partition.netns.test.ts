@@ -1,20 +1,20 @@
 import { must } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
 import { auditOrders } from './testing/audit.ts';
-import { Customers } from './testing/customers.ts';
+import { RecordingTestCustomers } from './testing/customers.ts';
 import { limits } from './testing/limits.ts';
-import { NamespacedToystore } from './testing/wired-toystore.ts';
+import { NetworkNamespaceToystore } from './testing/wired-toystore.ts';
 
-let wired: NamespacedToystore | undefined;
+let wired: NetworkNamespaceToystore | undefined;
 
 afterEach(() => wired?.stop());
 
 it(
   'no order fails when each replica is partitioned for 2 s, starting with the leader',
   async ({ annotate }) => {
-    wired = await NamespacedToystore.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
+    wired = await NetworkNamespaceToystore.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
     const { store } = wired;
-    const customers = new Customers(store, ['Tux', 'Uno']);
+    const customers = new RecordingTestCustomers(store, ['Tux', 'Uno']);
     const leader = must(await store.leader(), 'a leader');
     const others = store.replicas.filter((each) => each !== leader);
     for (const replica of [leader, ...others]) await wired.cutOff(replica, 2_000);

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { Prng } from 'holdfast/std';
 import { afterEach, beforeEach, expect, inject, it } from 'vitest';
 import { auditOrders } from './testing/audit.ts';
-import { Customers } from './testing/customers.ts';
+import { RecordingTestCustomers } from './testing/customers.ts';
 import { ToystoreUnderTest } from './testing/toystore.ts';
 import { injectFaultsPeriodically, killAndRestart, pauseFault } from './testing/trouble.ts';
 
@@ -26,7 +26,7 @@ it.each([
   'no order fails when replicas, mostly the leader, are %s for a minute',
   { timeout: 300_000 },
   async (_what, forMs, everyMs, befall) => {
-    const customers = new Customers(store, toys);
+    const customers = new RecordingTestCustomers(store, toys);
     await injectFaultsPeriodically(store, { prng: new Prng(everyMs), forMs, everyMs, befall });
     const { bought, failed, unsure, longestMs } = await customers.leave();
     expect(await auditOrders(store, customers)).toEqual([]);
@@ -39,7 +39,7 @@ it(`loses and duplicates no stock when the catalog is killed ${catalogKills} tim
   timeout: 1_200_000,
 }, async () => {
   const prng = new Prng(100);
-  const customers = new Customers(store, toys);
+  const customers = new RecordingTestCustomers(store, toys);
   for (let time = 0; time < catalogKills; time++) {
     await setTimeout(prng.below(3_000));
     await store.catalog.kill();

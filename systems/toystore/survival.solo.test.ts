@@ -1,7 +1,7 @@
 import { Prng } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
 import { auditOrders } from './testing/audit.ts';
-import { Customers } from './testing/customers.ts';
+import { RecordingTestCustomers } from './testing/customers.ts';
 import { limits } from './testing/limits.ts';
 import { ToystoreUnderTest } from './testing/toystore.ts';
 import { injectFaultsPeriodically, killAndRestart } from './testing/trouble.ts';
@@ -15,7 +15,7 @@ it(
   async ({ annotate }) => {
     const made = await ToystoreUnderTest.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
     store = made;
-    const customers = new Customers(made, ['Tux', 'Uno']);
+    const customers = new RecordingTestCustomers(made, ['Tux', 'Uno']);
     await injectFaultsPeriodically(made, {
       prng: new Prng(1),
       forMs: 15_000,

@@ -1,6 +1,6 @@
 import { defineSystem } from 'holdfast/topology';
-import { buyCommand, loadCommand, orderCommand, toysCommand } from './commands.ts';
-import { ToystoreApi, timeoutMs } from './front-end/contract.ts';
+import { buyCommand, listToysCommand, loadCommand, orderCommand } from './commands.ts';
+import { ToystoreApi, toystoreRequestTimeoutMs } from './front-end/contract.ts';
 
 export default defineSystem({
   name: 'toystore',
@@ -21,8 +21,8 @@ export default defineSystem({
     toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100, api: ToystoreApi },
   },
   // The contract adds a route for each operation. This route forwards the aliases and the page.
-  routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs }],
-  commands: [toysCommand, buyCommand, orderCommand],
+  routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs: toystoreRequestTimeoutMs }],
+  commands: [listToysCommand, buyCommand, orderCommand],
   load: loadCommand,
   drill: {
     clients: () => import('./load/drill.ts'),

@@ -6,15 +6,15 @@ import { ServiceProcess } from 'holdfast/service/testing';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { resolveTopology } from 'holdfast/topology';
 import { expect, it, onTestFinished } from 'vitest';
-import { bundle } from './testing/bundle.ts';
-import { Album } from './testing/contracts.ts';
+import { bundleForBrowser } from './testing/bundle.ts';
+import { PhotoAlbumTestApi } from './testing/contracts.ts';
 
 const script = `
 import { createClient } from 'holdfast/client';
 import 'holdfast/events';
 import 'holdfast/jobs';
-import { Album } from './contracts.ts';
-window.album = createClient(Album);
+import { PhotoAlbumTestApi } from './contracts.ts';
+window.album = createClient(PhotoAlbumTestApi);
 window.photos = [];
 window.follow = async () => { for await (const photo of album.follow()) photos.push(photo); };
 window.add = () => album.add(undefined, { file: new Blob([new Uint8Array(2e6)], { type: 'image/png' }) });`;
@@ -32,8 +32,10 @@ it('signs in with a cookie, uploads, and follows a stream from another instance 
   onTestFinished(() => database.remove());
   writeFileSync(path.join(files, 'index.html'), '<script type="module" src="/app/page.js"></script>');
   // A development server loads every module whole.
-  writeFileSync(path.join(files, 'page.js'), await bundle(script, { treeshake: false }));
-  const { routes } = resolveTopology({ services: { album: { module: './album.ts', api: Album } } }).gateway;
+  writeFileSync(path.join(files, 'page.js'), await bundleForBrowser(script, { treeshake: false }));
+  const { routes } = resolveTopology({
+    services: { album: { module: './album.ts', api: PhotoAlbumTestApi } },
+  }).gateway;
   const config = path.join(files, 'gateway.json');
   writeFileSync(config, JSON.stringify({ routes, pages: [{ prefix: '/app', files }] }));
   const env = { HOLDFAST_REGISTRY: (await start('src/servers/registry/main.ts', {})).url };

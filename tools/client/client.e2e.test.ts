@@ -2,17 +2,17 @@ import { gzipSync } from 'node:zlib';
 import { defineApi } from 'holdfast/api';
 import { createClient } from 'holdfast/client';
 import { expect, it } from 'vitest';
-import { bundle } from './testing/bundle.ts';
+import { bundleForBrowser } from './testing/bundle.ts';
 
 it('adds at most 5 KB after gzip to a page with the contracts that init writes', async () => {
   const contracts = "import * as contracts from '../../../templates/app/contracts.ts';";
   const client = "import { createClient } from 'holdfast/client';";
   const external = ['zod'];
-  const code = await bundle(`${contracts} ${client} window.used = [contracts, createClient];`, {
+  const code = await bundleForBrowser(`${contracts} ${client} window.used = [contracts, createClient];`, {
     external,
   });
   external.push('holdfast');
-  const own = await bundle(`${contracts} window.used = contracts;`, { external });
+  const own = await bundleForBrowser(`${contracts} window.used = contracts;`, { external });
   expect(gzipSync(code).length - gzipSync(own).length).toBeLessThanOrEqual(5_000);
 }, 60_000);
 

@@ -1,6 +1,6 @@
 import { pathToFileURL } from 'node:url';
-import { sectionOf, writeExample } from './example.ts';
+import { readDocsSection, writeDocsExampleProject } from './example.ts';
 
 // The example is a test file: importing it registers its tests.
-const { main, remove } = writeExample(sectionOf('guides/test-tools', 'Your own host'));
+const { main, remove } = writeDocsExampleProject(readDocsSection('guides/test-tools', 'Your own host'));
 await import(pathToFileURL(main).href).finally(remove);

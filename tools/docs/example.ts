@@ -8,13 +8,13 @@ import { expect, onTestFinished } from 'vitest';
 const root = path.resolve(import.meta.dirname, '../..');
 
 /** The text of a page of docs/ under a heading, or before the first one. */
-export function sectionOf(page: string, heading = ''): string {
+export function readDocsSection(page: string, heading = ''): string {
   const sections = readFileSync(path.join(root, `docs/${page}.md`), 'utf8').split('\n## ');
   return sections.find((section) => section.startsWith(heading)) ?? '';
 }
 
 /** Writes the files of a section's example into a new project. `main` is the last of them. */
-export function writeExample(section: string): { main: string; remove(): void } {
+export function writeDocsExampleProject(section: string): { main: string; remove(): void } {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-docs-'));
   mkdirSync(path.join(folder, 'node_modules'));
   symlinkSync(root, path.join(folder, 'node_modules/holdfast'), 'junction');
@@ -32,8 +32,11 @@ export function writeExample(section: string): { main: string; remove(): void } 
 }
 
 /** Runs a section's example, and expects it to print the section's `text` block. */
-export async function expectOutput(section: string, variables: Record<string, string> = {}): Promise<void> {
-  const { main, remove } = writeExample(section);
+export async function expectDocsExampleOutput(
+  section: string,
+  variables: Record<string, string> = {},
+): Promise<void> {
+  const { main, remove } = writeDocsExampleProject(section);
   onTestFinished(remove);
   const env = { PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE, ...variables };
   const options = { cwd: path.dirname(main), env, timeout: 60_000 };

@@ -1,7 +1,7 @@
 // This import tells tidy which server the example needs.
 import 'holdfast/service/testing/browser';
 import { it } from 'vitest';
-import { expectOutput, sectionOf } from './example.ts';
+import { expectDocsExampleOutput, readDocsSection } from './example.ts';
 
 it('the example with a browser prints what the guide shows', () =>
-  expectOutput(sectionOf('guides/test-tools', 'Pages')));
+  expectDocsExampleOutput(readDocsSection('guides/test-tools', 'Pages')));

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { simulate, startServices } from 'holdfast/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { expectOutput, sectionOf, writeExample } from './example.ts';
+import { expectDocsExampleOutput, readDocsSection, writeDocsExampleProject } from './example.ts';
 
 it.each([
   ['../README', 'Your own app'],
@@ -28,7 +28,7 @@ it.each([
   ['reference/telemetry', ''],
 ])(
   'the example of %s prints what the page shows',
-  (page, heading) => expectOutput(sectionOf(page, heading)),
+  (page, heading) => expectDocsExampleOutput(readDocsSection(page, heading)),
   60_000,
 );
 
@@ -37,11 +37,14 @@ it('the example of the registry guide prints what the page shows', async () => {
   const registry = new ServiceProcess('src/servers/registry/main.ts', { env });
   onTestFinished(async () => void (await registry.kill()));
   await registry.start();
-  await expectOutput(sectionOf('guides/registry'), { ...env, HOLDFAST_REGISTRY: registry.url });
+  await expectDocsExampleOutput(readDocsSection('guides/registry'), {
+    ...env,
+    HOLDFAST_REGISTRY: registry.url,
+  });
 });
 
 it('the service of the first-service guide responds with a greeting', async () => {
-  const { main, remove } = writeExample(sectionOf('guides/first-service'));
+  const { main, remove } = writeDocsExampleProject(readDocsSection('guides/first-service'));
   onTestFinished(remove);
   const { default: greeter } = await import(pathToFileURL(main).href);
   const app = await startServices([greeter]);
@@ -51,7 +54,7 @@ it('the service of the first-service guide responds with a greeting', async () =
 });
 
 it('the WebSocket service of the first-service guide responds, and closes with 1012', async () => {
-  const { main, remove } = writeExample(sectionOf('guides/first-service', 'WebSockets'));
+  const { main, remove } = writeDocsExampleProject(readDocsSection('guides/first-service', 'WebSockets'));
   onTestFinished(remove);
   const { default: shout } = await import(pathToFileURL(main).href);
   const app = await startServices([shout]);
@@ -66,9 +69,9 @@ it('the WebSocket service of the first-service guide responds, and closes with 1
 
 it("the tutorial's scenario finds its bug, and passes with its fix", async () => {
   const [service, bug, fix] = ['Write a service', 'Find the bug', 'Fix it'].map((heading) =>
-    sectionOf('guides/tutorial', heading),
+    readDocsSection('guides/tutorial', heading),
   );
-  const { main, remove } = writeExample(service + bug);
+  const { main, remove } = writeDocsExampleProject(service + bug);
   onTestFinished(remove);
   const { default: scenario } = await import(pathToFileURL(main).href);
   const [broken, fixed] = ['cards.ts', 'fixed.ts'].map((name) => path.join(main, '..', name));

@@ -1,7 +1,7 @@
 // This import tells tidy which server the example needs.
 import 'holdfast/service/testing/netns';
 import { it } from 'vitest';
-import { expectOutput, sectionOf } from './example.ts';
+import { expectDocsExampleOutput, readDocsSection } from './example.ts';
 
 it('the example with network namespaces prints what the guide shows', () =>
-  expectOutput(sectionOf('guides/test-tools', 'Network namespaces')));
+  expectDocsExampleOutput(readDocsSection('guides/test-tools', 'Network namespaces')));

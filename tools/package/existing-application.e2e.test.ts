@@ -5,7 +5,12 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { guideArguments, guideReport, recordedKey, writeGiftCards } from './testing/gift-cards.ts';
+import {
+  giftCardGuideCliArguments,
+  giftCardGuideExpectedReport,
+  recordedApiKey,
+  writeGiftCardSampleApp,
+} from './testing/gift-cards.ts';
 
 const bin = join(import.meta.dirname, '../../src/cli/bin.mjs');
 
@@ -26,26 +31,34 @@ async function giftCards() {
       const done = (error, out, err) => resolve({ code: error?.code ?? 0, text: out + err });
       execFile(process.execPath, [bin, ...args, '--workers', '1'], { cwd }, done);
     });
-  return { cwd, holdfast, correct: writeGiftCards(cwd, `http://127.0.0.1:${decoy.address().port}`) };
+  return {
+    cwd,
+    holdfast,
+    correct: writeGiftCardSampleApp(cwd, `http://127.0.0.1:${decoy.address().port}`),
+  };
 }
 
 it('goes from a recording to a fix, as the guide does', async () => {
   const { cwd, holdfast, correct } = await giftCards();
-  const found = await holdfast(...guideArguments);
+  const found = await holdfast(...giftCardGuideCliArguments);
   expect(found.code).toBe(1);
-  expect(found.text).toContain(guideReport.split('\n')[0]);
+  expect(found.text).toContain(giftCardGuideExpectedReport.split('\n')[0]);
 
   const pages = globSync(`${cwd}/.holdfast/simulations/*`).map((file) => readFileSync(file, 'utf8'));
   expect(pages.join()).toContain('[hidden]');
-  expect(found.text + pages).not.toContain(recordedKey);
+  expect(found.text + pages).not.toContain(recordedApiKey);
 
   correct();
-  expect(await holdfast(...guideArguments, '--seeds', '3')).toMatchObject({ code: 0 });
+  expect(await holdfast(...giftCardGuideCliArguments, '--seeds', '3')).toMatchObject({ code: 0 });
 }, 180_000);
 
 it('finds the same bug from an OpenAPI document', async () => {
   const { holdfast } = await giftCards();
-  const { code, text } = await holdfast(...guideArguments.slice(0, -2), '--openapi', 'openapi.json');
+  const { code, text } = await holdfast(
+    ...giftCardGuideCliArguments.slice(0, -2),
+    '--openapi',
+    'openapi.json',
+  );
   expect(text).toContain('after reading `cards` (server.js:13)');
   expect(code).toBe(1);
 }, 180_000);

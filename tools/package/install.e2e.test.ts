@@ -4,8 +4,12 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { guideArguments, guideReport, writeGiftCards } from './testing/gift-cards.ts';
-import { expectLibraryToWork, openTerminal, packCheckout, tryApp } from './testing/user.ts';
+import {
+  giftCardGuideCliArguments,
+  giftCardGuideExpectedReport,
+  writeGiftCardSampleApp,
+} from './testing/gift-cards.ts';
+import { expectLibraryToWork, openTerminal, packCheckout, smokeTestStarterApp } from './testing/user.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-install-')));
 afterAll(() => fs.promises.rm(work, { recursive: true, force: true }), 120_000);
@@ -23,16 +27,16 @@ it('packs, creates a project from the tarball, installs it and runs it', async (
   const user = terminal('shop');
   await user.run('npm install');
   await expectLibraryToWork(user);
-  const app = await tryApp(user);
+  const app = await smokeTestStarterApp(user);
   expect(await app.holdfast('backup ../shop.tgz')).toContain('Wrote and verified');
   await app.stop();
 }, 300_000);
 
 it('finds a bug from that tarball, in a project that does not depend on Holdfast', async () => {
   const { cwd, run } = terminal('cards');
-  writeGiftCards(cwd);
+  writeGiftCardSampleApp(cwd);
   // A migration command runs code that the package passes to it as text.
-  const command = `holdfast ${guideArguments.join(' ')} --migrate 'node -e 0' --workers 1`;
+  const command = `holdfast ${giftCardGuideCliArguments.join(' ')} --migrate 'node -e 0' --workers 1`;
   const output = await run(`! npx --yes --package "${work}"/holdfast-*.tgz ${command} 2>&1`);
-  expect(output).toContain(guideReport.split('\n')[0]);
+  expect(output).toContain(giftCardGuideExpectedReport.split('\n')[0]);
 }, 300_000);

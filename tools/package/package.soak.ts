@@ -2,12 +2,19 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { copyCheckout, expectLibraryToWork, openTerminal, root, tryApp, up } from './testing/user.ts';
+import {
+  copyCheckout,
+  expectLibraryToWork,
+  openTerminal,
+  repositoryRoot,
+  smokeTestStarterApp,
+  startProjectTopology,
+} from './testing/user.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-package-')));
 const clone = path.join(work, 'clone');
 const tools = path.join(work, 'tools');
-const tarball = path.join(work, `holdfast-${readJson(root, 'package.json').version}.tgz`);
+const tarball = path.join(work, `holdfast-${readJson(repositoryRoot, 'package.json').version}.tgz`);
 const gitUrl = `git+file://${clone}`;
 const timeout = 600_000;
 
@@ -18,7 +25,7 @@ function readJson(...parts) {
 const terminal = (folder, version) => openTerminal(work, folder, version);
 
 async function expectAppToWork(user, config) {
-  const app = await tryApp(user, config);
+  const app = await smokeTestStarterApp(user, config);
   expect(await app.holdfast('drill kill')).toMatch(/passed .* no errors[\s\S]*invariant +kept/);
   await app.stop();
 }
@@ -44,8 +51,10 @@ describe('the package', { timeout }, () => {
     const { run } = terminal('.', 24);
     const names = (await run(`tar -tzf ${tarball}`)).split('\n');
     expect(names.filter((name) => /\.(test|soak)\.|^package\/src\/.*\.ts$/.test(name))).toEqual([]);
-    expect(await run(`${root}/node_modules/.bin/publint --strict ${tarball}`)).toContain('All good');
-    await run(`${root}/node_modules/.bin/attw ${tarball} --profile esm-only`);
+    expect(await run(`${repositoryRoot}/node_modules/.bin/publint --strict ${tarball}`)).toContain(
+      'All good',
+    );
+    await run(`${repositoryRoot}/node_modules/.bin/attw ${tarball} --profile esm-only`);
   });
 
   it("works from a tarball on the machine's Node, which the user's scripts keep", async () => {
@@ -84,7 +93,7 @@ describe('the package', { timeout }, () => {
   it('works from a git URL with npm on Node 24', async () => {
     const user = terminal('second', 24);
     await user.run(`npm init -y && npm install ${gitUrl} zod && npx holdfast init`);
-    await user.run(`${root}/node_modules/.bin/tsc`);
+    await user.run(`${repositoryRoot}/node_modules/.bin/tsc`);
     await expectLibraryToWork(user);
     await expectAppToWork(user, 'holdfast.config.mts');
   });
@@ -108,7 +117,7 @@ describe('the package', { timeout }, () => {
     await user.run('pnpm install && pnpm run --if-present build && pnpm run check');
     // Its password hashes need a newer Node.
     if (name === 'barbershop') user.env.HOLDFAST_NODE = 'pinned';
-    const example = await up(user);
+    const example = await startProjectTopology(user);
     await expect.poll(() => example.get(target), { timeout: 60_000 }).toMatch(expected);
     if (name === 'barbershop') expect(await example.get('/barbershop/')).toContain('/barbershop/assets/');
     await example.stop();

@@ -7,7 +7,7 @@ import { defineApi, implement, openApi } from 'holdfast/api';
 import { startServices } from 'holdfast/api/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { openTerminal, root } from '../package/testing/user.ts';
+import { openTerminal, repositoryRoot } from '../package/testing/user.ts';
 
 const Sort = z.object({ by: z.string(), down: z.boolean() }).meta({ id: 'Sort' });
 const Search = z.object({
@@ -99,6 +99,6 @@ it('delivers every input through the clients of orval and hey-api', async () => 
     'application/pdf %PDF-1.7',
     'a=b',
   ];
-  const printed = await run(`node ${root}/src/cli/bin.mjs node use.ts ${baseUrl}`);
+  const printed = await run(`node ${repositoryRoot}/src/cli/bin.mjs node use.ts ${baseUrl}`);
   expect(JSON.parse(printed)).toEqual([...delivered, ...delivered]);
 });

@@ -1,13 +1,13 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createSmallProject, type SmallProject } from './small-project.ts';
+import { createSetupTestProject, type SetupTestProject } from './small-project.ts';
 
 const page = 'systems/barbershop/page';
-let project: SmallProject;
+let project: SetupTestProject;
 
 beforeAll(async () => {
-  project = await createSmallProject();
+  project = await createSetupTestProject();
   expect((await project.run().ended).status).toBe(0);
   // A stand-in for Vite, called as: <script> <folder> <base> <out>.
   const builder =

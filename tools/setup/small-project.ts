@@ -10,24 +10,24 @@ import path from 'node:path';
  * A test project for the set-up, with two packages and a registry to install them from. Everything, including
  * npm's cache, is in one temporary folder.
  */
-export interface SmallProject {
+export interface SetupTestProject {
   readonly root: string;
-  readonly registry: SmallRegistry;
+  readonly registry: FakeNpmRegistry;
   /** Starts the set-up; the registry is `registry` unless `online` is false. */
-  run(options?: { readonly online?: boolean }): SetupRun;
+  run(options?: { readonly online?: boolean }): SetupScriptRun;
   lock(change: (packages: Record<string, Record<string, unknown>>) => void): void;
   exists(name: string): boolean;
   close(): Promise<void>;
 }
 
-export interface SetupRun {
+export interface SetupScriptRun {
   readonly pid: number;
   readonly ended: Promise<{ readonly status: number | null; readonly said: string }>;
   /** Resolves once the set-up has printed this text. */
   says(text: string): Promise<void>;
 }
 
-export interface SmallRegistry {
+export interface FakeNpmRegistry {
   readonly url: string;
   /** The packages that were downloaded, in order. */
   readonly downloads: string[];
@@ -43,7 +43,7 @@ interface Package {
 }
 
 /** `node-pinned`, of version `nodeVersion`, brings a Node that only prints its version; `plain` is empty. */
-export async function createSmallProject(nodeVersion = '1.0.0'): Promise<SmallProject> {
+export async function createSetupTestProject(nodeVersion = '1.0.0'): Promise<SetupTestProject> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast setup '));
   const root = path.join(folder, 'project');
   const platform = { os: [process.platform], cpu: [process.arch] };
@@ -132,7 +132,7 @@ async function startRegistry(packages: readonly Package[]) {
     else respond();
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const registry: SmallRegistry = {
+  const registry: FakeNpmRegistry = {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     downloads: [],
     set(next) {
@@ -143,7 +143,7 @@ async function startRegistry(packages: readonly Package[]) {
   return { registry, server };
 }
 
-function runSetup(folder: string, registry: string): SetupRun {
+function runSetup(folder: string, registry: string): SetupScriptRun {
   const child = spawn(process.execPath, [path.join(folder, 'project', 'tools', 'setup.mjs')], {
     stdio: ['ignore', 'ignore', 'pipe'],
     env: {

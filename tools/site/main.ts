@@ -3,10 +3,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { describeFinding } from '../tidy/finding.ts';
-import { links } from '../tidy/rules/links.ts';
-import { readTree } from '../tidy/tree.ts';
-import { namesWithoutExample, tidyReference, writePages } from './pages.ts';
+import { formatLintFinding } from '../tidy/finding.ts';
+import { brokenLinksRule } from '../tidy/rules/links.ts';
+import { readRepositoryTree } from '../tidy/tree.ts';
+import { apiNamesWithoutExample, postProcessApiReference, writeDocsSitePages } from './pages.ts';
 
 const site = import.meta.dirname;
 const root = path.resolve(site, '../..');
@@ -33,16 +33,16 @@ function install(): void {
   execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], options);
 }
 
-// Node calls the type stripping that `readTree` uses experimental.
+// Node calls the type stripping that `readRepositoryTree` uses experimental.
 process.removeAllListeners('warning');
-const tree = readTree(root);
+const tree = readRepositoryTree(root);
 // VitePress checks links to pages, but not those to headings or to source files.
-failOn([...links.check(tree)].map((finding) => describeFinding(links, finding)));
+failOn([...brokenLinksRule.check(tree)].map((finding) => formatLintFinding(brokenLinksRule, finding)));
 install();
 fs.rmSync(pages, { recursive: true, force: true });
-writePages(tree, root, pages);
+writeDocsSitePages(tree, root, pages);
 run('typedoc/bin/typedoc');
-tidyReference(path.join(pages, 'api'));
-failOn(namesWithoutExample(path.join(pages, 'api/holdfast')).map((name) => `${name} has no example.`));
+postProcessApiReference(path.join(pages, 'api'));
+failOn(apiNamesWithoutExample(path.join(pages, 'api/holdfast')).map((name) => `${name} has no example.`));
 run('vitepress/bin/vitepress.js', 'build', '--outDir', html);
 console.log(`The site is in ${html}. Serve that folder with any static web server.`);

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
-import { withoutCode } from '../tidy/markdown.ts';
-import type { Tree } from '../tidy/tree.ts';
+import { blankOutMarkdownCode } from '../tidy/markdown.ts';
+import type { RepositoryTree } from '../tidy/tree.ts';
 
 const { posix } = path;
 
@@ -14,7 +14,7 @@ function placeOf(file: string): string {
 }
 
 /** Copies the repository's Markdown and its images to `folder`, with links that lead to their new places. */
-export function writePages(tree: Tree, root: string, folder: string): void {
+export function writeDocsSitePages(tree: RepositoryTree, root: string, folder: string): void {
   const write = (file: string, content: string | Buffer): void => {
     const target = path.join(folder, placeOf(file));
     fs.mkdirSync(path.dirname(target), { recursive: true });
@@ -26,7 +26,7 @@ export function writePages(tree: Tree, root: string, folder: string): void {
   pages.set('bench/results/README.md', listOf('bench/results/', [...pages.keys()]));
   for (const [file, source] of pages) {
     const text = withoutTags(source);
-    const code = withoutCode(text);
+    const code = blankOutMarkdownCode(text);
     const relink = (link: string, label: string, target: string, anchor = '', offset: number): string => {
       if (code[offset + link.length - 1] !== ')' || target === '' || /^[a-z]+:/.test(target)) return link;
       const named = posix.join(posix.dirname(file), target).replace(/\/$/, '');
@@ -45,7 +45,7 @@ export function writePages(tree: Tree, root: string, folder: string): void {
 
 /** Vue would take `<name>` in a sentence for an element. */
 function withoutTags(markdown: string): string {
-  const code = withoutCode(markdown);
+  const code = blankOutMarkdownCode(markdown);
   return markdown.replace(/<(?!http|a |\/a>)/g, (sign, offset) => (code[offset] === '<' ? '&lt;' : sign));
 }
 
@@ -56,7 +56,7 @@ function listOf(folder: string, files: readonly string[]): string {
 }
 
 /** Puts the example of each page of the API reference first, and removes its table of type parameters. */
-export function tidyReference(folder: string): void {
+export function postProcessApiReference(folder: string): void {
   for (const file of fs.globSync(path.join(folder, '**/*.md'))) {
     const [head = '', ...sections] = fs.readFileSync(file, 'utf8').split(/^(?=## )/m);
     const { example = [], other = [] } = Object.groupBy(
@@ -68,7 +68,7 @@ export function tidyReference(folder: string): void {
 }
 
 /** Returns the names in a folder of the API reference whose page has no code besides its signature. */
-export function namesWithoutExample(folder: string): string[] {
+export function apiNamesWithoutExample(folder: string): string[] {
   return fs
     .globSync('*/*.md', { cwd: folder })
     .filter((file) => !fs.readFileSync(path.join(folder, file), 'utf8').includes('```ts'))

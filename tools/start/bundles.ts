@@ -21,7 +21,7 @@ function modifiedMs(file: string): number | undefined {
 }
 
 /** Returns the path of an up-to-date bundle for the path of each program that can be bundled. */
-export async function bundles(): Promise<Record<string, string>> {
+export async function ensureProgramBundles(): Promise<Record<string, string>> {
   const built: Record<string, string> = {};
   const prepare = async (program: string): Promise<void> => {
     const main = path.join(root, program);

@@ -61,7 +61,7 @@ function bridgeOfItsOwn(): string[] {
 }
 
 /** Each server's name, as used in the names of tests and modules that need it, and its client library. */
-export const neededServers: readonly Pick<NeededServer, 'name' | 'client'>[] = servers;
+export const testServerDependencies: readonly Pick<NeededServer, 'name' | 'client'>[] = servers;
 
 export interface ExcludedTests {
   /** Arguments for vitest. */

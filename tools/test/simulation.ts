@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { runNode } from './child.ts';
-import type { Outcome } from './outcome.ts';
+import type { TestRunOutcome } from './outcome.ts';
 
 /**
  * Runs every scenario with these options, using the CPU time that the tests leave free. Its output is shown
@@ -13,7 +13,7 @@ export async function runSimulation(
   root: string,
   options: readonly string[],
   tests: Promise<unknown>,
-): Promise<Outcome> {
+): Promise<TestRunOutcome> {
   const program = path.join('simulations', 'main.ts');
   if (!fs.existsSync(path.join(root, program))) {
     return { passed: 0, failed: 1, remarks: [`${program} is missing: no scenario ran.`] };
@@ -38,7 +38,7 @@ export async function runSimulation(
   return outcomeOf(sum, end);
 }
 
-function outcomeOf(sum: RegExpExecArray | undefined, end: number | string): Outcome {
+function outcomeOf(sum: RegExpExecArray | undefined, end: number | string): TestRunOutcome {
   if (sum === undefined) {
     return {
       passed: 0,

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { runNode } from './child.ts';
-import type { Outcome } from './outcome.ts';
+import type { TestRunOutcome } from './outcome.ts';
 
 /** The parts of vitest's JSON report that are read. */
 interface Report {
@@ -22,7 +22,7 @@ export async function runVitest(
   root: string,
   args: readonly string[],
   options: { readonly strict: boolean },
-): Promise<Outcome> {
+): Promise<TestRunOutcome> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-test-'));
   try {
     const file = path.join(folder, 'report.json');
@@ -33,19 +33,19 @@ export async function runVitest(
       stdio: 'inherit',
     });
     const report = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, 'utf8')) as Report) : undefined;
-    return outcomeOf(root, report, end, options.strict);
+    return vitestRunOutcomeOf(root, report, end, options.strict);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
 }
 
 /** `end` is vitest's exit status or the signal that ended it. */
-export function outcomeOf(
+export function vitestRunOutcomeOf(
   root: string,
   report: Report | undefined,
   end: number | string,
   strict: boolean,
-): Outcome {
+): TestRunOutcome {
   if (report === undefined) return { passed: 0, failed: 1, remarks: [`vitest ended early (${end}).`] };
   const remarks: string[] = [];
   let passed = 0;

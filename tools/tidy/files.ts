@@ -5,7 +5,7 @@ export interface TextFile {
 }
 
 /** The parts of package.json that rules use. */
-export interface Manifest {
+export interface PackageManifest {
   readonly name: string;
   readonly exports: Readonly<Record<string, string>>;
   readonly bin: Readonly<Record<string, string>>;

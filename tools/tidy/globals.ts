@@ -1,7 +1,7 @@
 import type { AnyNode, Identifier, Node, Program } from 'acorn';
-import { walk } from './walk.ts';
+import { walkAst } from './walk.ts';
 
-export interface GlobalUse {
+export interface GlobalVariableUse {
   readonly name: string;
   /** `random` for `Math.random`. */
   readonly member: string | undefined;
@@ -12,10 +12,10 @@ export interface GlobalUse {
  * Finds the uses of names that a program does not declare. A name declared anywhere in the file counts as
  * local throughout, so a parameter called `process` hides uses of the global one, which a reader will notice.
  */
-export function globalsOf(program: Program): GlobalUse[] {
+export function findGlobalVariableUses(program: Program): GlobalVariableUse[] {
   const declared = new Set<string>();
-  const uses: GlobalUse[] = [];
-  walk(program, (node, parent) => {
+  const uses: GlobalVariableUse[] = [];
+  walkAst(program, (node, parent) => {
     for (const name of declaredBy(node as AnyNode)) declared.add(name);
     if (node.type !== 'Identifier' || !isUse(node as Identifier, parent as AnyNode | undefined)) return;
     uses.push({

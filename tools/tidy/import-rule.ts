@@ -1,6 +1,6 @@
-import type { Rule } from './finding.ts';
+import type { LintRule } from './finding.ts';
 import type { ImportSite } from './imports.ts';
-import type { Tree } from './tree.ts';
+import type { RepositoryTree } from './tree.ts';
 
 /** An import of a file of the repository. */
 export interface FileImport extends ImportSite {
@@ -10,10 +10,10 @@ export interface FileImport extends ImportSite {
 }
 
 /** A rule that looks at one import at a time, and says what is wrong with it. */
-export function importRule(
+export function defineImportLintRule(
   name: string,
-  problemOf: (site: FileImport, tree: Tree) => string | undefined,
-): Rule {
+  problemOf: (site: FileImport, tree: RepositoryTree) => string | undefined,
+): LintRule {
   return {
     name,
     *check(tree) {

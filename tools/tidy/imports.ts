@@ -1,8 +1,8 @@
 import { isBuiltin } from 'node:module';
 import path from 'node:path';
 import type { AnyNode, Program } from 'acorn';
-import type { Manifest } from './files.ts';
-import { lineAt, lineOf, walk } from './walk.ts';
+import type { PackageManifest } from './files.ts';
+import { lineNumberAtOffset, lineNumberOfNode, walkAst } from './walk.ts';
 
 /** One place where a file imports from another, or exports what another has. */
 export interface ImportSite {
@@ -11,10 +11,10 @@ export interface ImportSite {
   readonly specifier: string;
   /** Nothing is loaded at run time: `import type`, `export type`, or `import('...')` within a type. */
   readonly typeOnly: boolean;
-  readonly target: Target;
+  readonly target: ImportTarget;
 }
 
-export type Target =
+export type ImportTarget =
   | { readonly kind: 'file'; readonly path: string }
   /** The import uses this package's own name, but is not among its exports. */
   | { readonly kind: 'missing' }
@@ -25,20 +25,20 @@ export function importsOf(
   program: Program,
   types: string,
   folder: string,
-  manifest: Manifest,
+  manifest: PackageManifest,
 ): ImportSite[] {
   const sites: ImportSite[] = [];
   const add = (specifier: string, line: number, typeOnly: boolean): void => {
     sites.push({ specifier, line, typeOnly, target: resolve(specifier, folder, manifest) });
   };
-  walk(program, (node) => {
+  walkAst(program, (node) => {
     const source = sourceOf(node as AnyNode);
-    if (typeof source === 'string') add(source, lineOf(node), false);
+    if (typeof source === 'string') add(source, lineNumberOfNode(node), false);
   });
   const typeImports =
     /\b(?:import|export)\s+type\b[^'";]*?\bfrom\s*(['"])(.*?)\1|\bimport\(\s*(['"])(.*?)\3\s*\)/g;
   for (const match of types.matchAll(typeImports)) {
-    add(match[2] ?? match[4] ?? '', lineAt(types, match.index), true);
+    add(match[2] ?? match[4] ?? '', lineNumberAtOffset(types, match.index), true);
   }
   return sites;
 }
@@ -56,7 +56,7 @@ function sourceOf(node: AnyNode): unknown {
   }
 }
 
-function resolve(specifier: string, folder: string, manifest: Manifest): Target {
+function resolve(specifier: string, folder: string, manifest: PackageManifest): ImportTarget {
   if (specifier.startsWith('.')) return { kind: 'file', path: path.posix.join(folder, specifier) };
   if (isBuiltin(specifier)) return { kind: 'builtin' };
   const own = specifier === manifest.name || specifier.startsWith(`${manifest.name}/`);

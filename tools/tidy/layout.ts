@@ -36,7 +36,7 @@ export const layerOrder: readonly (readonly string[])[] = [
 ];
 
 /** The subfolders of src that other folders may import, besides each folder's own index. */
-export const subEntries: readonly string[] = [
+export const importableSubfolders: readonly string[] = [
   'src/entries/main/browser',
   'src/application/api/browser',
   'src/application/api/testing/openapi',
@@ -89,7 +89,7 @@ export const upwardTestImports: Readonly<Record<string, readonly string[]>> = {
   'verification/virtual-node': ['operations/scenario'],
 };
 
-export function rankOf(folder: string): number | undefined {
+export function layerRankOf(folder: string): number | undefined {
   const rank = layerOrder.findIndex((row) => row.includes(folder));
   return rank < 0 ? undefined : rank;
 }
@@ -106,41 +106,41 @@ export function srcFolderOf(file: string): string | undefined {
 }
 
 /** `echo` for `systems/echo/system.ts`. */
-export function systemOf(file: string): string | undefined {
+export function exampleSystemNameOf(file: string): string | undefined {
   return /^systems\/([^/]+)\//.exec(file)?.[1];
 }
 
 /** `src/foundation/std` or `systems/echo`: what a file belongs to. */
-export function areaOf(file: string): string | undefined {
+export function owningFolderOf(file: string): string | undefined {
   const folder = srcFolderOf(file);
   return folder === undefined ? /^systems\/[^/]+(?=\/)/.exec(file)?.[0] : `src/${folder}`;
 }
 
 /** A test, or what only tests use: a folder called testing. */
-export function isTest(file: string): boolean {
+export function isTestFile(file: string): boolean {
   return /\.(test|fuzz|bench|soak)\.ts$|\/testing\/|^templates\/.*-test\.ts$/.test(file);
 }
 
 /** Whether the file belongs to a system's load generator, with which users verify a running system. */
-export function isLoad(file: string): boolean {
+export function isLoadGeneratorFile(file: string): boolean {
   return /^systems\/[^/]+\/load\//.test(file);
 }
 
 /** Whether the file is a source of a web page, whose imports are bundled by the build. */
-export function isPage(file: string): boolean {
+export function isWebPageSource(file: string): boolean {
   return /^(systems|src\/servers)\/[^/]+\/page\//.test(file);
 }
 
 /** Whether the file is generated, and so exempt from all rules. */
-export function isGenerated(file: string): boolean {
+export function isGeneratedFile(file: string): boolean {
   return file.includes('/gen/');
 }
 
 /** A protocol's state machine, in src or in a system. */
-export function isCore(file: string): boolean {
-  return /^(src|systems)\/.*\/core\//.test(file) && !isTest(file);
+export function isProtocolCoreFile(file: string): boolean {
+  return /^(src|systems)\/.*\/core\//.test(file) && !isTestFile(file);
 }
 
-export function isUnder(file: string, folder: string): boolean {
+export function isPathInFolder(file: string, folder: string): boolean {
   return file.startsWith(`${folder}/`);
 }

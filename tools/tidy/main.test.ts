@@ -1,11 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { inSmallTree } from './small-tree.ts';
+import { withTemporaryRepository } from './small-tree.ts';
 
 function tidy(files: Record<string, string>): { status: number | null; stdout: string; stderr: string } {
   const main = path.join(import.meta.dirname, 'main.ts');
-  return inSmallTree(files, (root) => spawnSync(process.execPath, [main, root], { encoding: 'utf8' }));
+  return withTemporaryRepository(files, (root) =>
+    spawnSync(process.execPath, [main, root], { encoding: 'utf8' }),
+  );
 }
 
 describe('node tools/tidy/main.ts', () => {

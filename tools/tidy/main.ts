@@ -1,22 +1,22 @@
 import path from 'node:path';
-import { describeFinding } from './finding.ts';
-import { rules } from './rules.ts';
-import { readTree } from './tree.ts';
+import { formatLintFinding } from './finding.ts';
+import { lintRules } from './rules.ts';
+import { readRepositoryTree } from './tree.ts';
 
 // Silences Node's warning that the type stripping, which tidy parses with, is experimental. Node is pinned.
 process.removeAllListeners('warning');
 
 const startMs = performance.now();
 const root = process.argv[2] ?? path.resolve(import.meta.dirname, '..', '..');
-const tree = readTree(root);
+const tree = readRepositoryTree(root);
 let count = 0;
-for (const rule of rules) {
+for (const rule of lintRules) {
   for (const finding of rule.check(tree)) {
     count++;
-    console.log(describeFinding(rule, finding));
+    console.log(formatLintFinding(rule, finding));
   }
 }
 const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
 const found = count === 0 ? 'nothing found' : `${count} found`;
-console.log(`tidy: ${rules.length} rules, ${tree.files.size} files, ${found} (${seconds} s)`);
+console.log(`tidy: ${lintRules.length} rules, ${tree.files.size} files, ${found} (${seconds} s)`);
 process.exitCode = count === 0 ? 0 : 1;

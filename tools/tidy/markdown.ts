@@ -1,5 +1,5 @@
 /** Blanks out code, in which links do not count. Offsets and line numbers are preserved. */
-export function withoutCode(markdown: string): string {
+export function blankOutMarkdownCode(markdown: string): string {
   const blank = (code: string): string => code.replace(/[^\n]/g, ' ');
   return markdown
     .replace(/^( {0,3})(```+|~~~+)[^\n]*\n[\s\S]*?(?:^ {0,3}\2[`~]*[ \t]*$|(?![\s\S]))/gm, blank)
@@ -7,13 +7,13 @@ export function withoutCode(markdown: string): string {
     .replace(/<!--[\s\S]*?-->/g, blank);
 }
 
-export interface Link {
+export interface MarkdownLink {
   readonly target: string;
   readonly offset: number;
 }
 
-export function findLinks(markdown: string): Link[] {
-  const text = withoutCode(markdown);
+export function findLinks(markdown: string): MarkdownLink[] {
+  const text = blankOutMarkdownCode(markdown);
   const forms = [
     /\]\(\s*<?([^)\s>]+)>?(?:\s+(?:"[^"]*"|'[^']*'))?\s*\)/g,
     /^ {0,3}\[[^\]\n]+\]:\s*<?([^\s>]+)>?/gm,

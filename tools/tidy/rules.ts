@@ -1,25 +1,41 @@
-import type { Rule } from './finding.ts';
-import { architecture } from './rules/architecture.ts';
-import { dependencies } from './rules/dependencies.ts';
-import { direction } from './rules/direction.ts';
-import { entry } from './rules/entry.ts';
-import { exports } from './rules/exports.ts';
-import { functionSize } from './rules/function-size.ts';
-import { links } from './rules/links.ts';
-import { names } from './rules/names.ts';
-import { neededServer } from './rules/needed-server.ts';
-import { proof } from './rules/proof.ts';
-import { pure } from './rules/pure.ts';
-import { realHost } from './rules/real-host.ts';
-import { scripts } from './rules/scripts.ts';
-import { size } from './rules/size.ts';
-import { syntax } from './rules/syntax.ts';
-import { systems } from './rules/systems.ts';
-import { todo } from './rules/todo.ts';
-import { width } from './rules/width.ts';
+import type { LintRule } from './finding.ts';
+import { architectureDocRule } from './rules/architecture.ts';
+import { declaredDependenciesRule } from './rules/dependencies.ts';
+import { importDirectionRule } from './rules/direction.ts';
+import { importViaIndexRule } from './rules/entry.ts';
+import { packageExportsRule } from './rules/exports.ts';
+import { functionLengthRule } from './rules/function-size.ts';
+import { brokenLinksRule } from './rules/links.ts';
+import { fileNamingRule } from './rules/names.ts';
+import { testServerSuffixRule } from './rules/needed-server.ts';
+import { noVerificationImportsRule } from './rules/proof.ts';
+import { deterministicCoreRule } from './rules/pure.ts';
+import { realHostImportRule } from './rules/real-host.ts';
+import { npmScriptsRule } from './rules/scripts.ts';
+import { fileLengthRule } from './rules/size.ts';
+import { erasableSyntaxRule } from './rules/syntax.ts';
+import { exampleSystemImportsRule } from './rules/systems.ts';
+import { todoCommentRule } from './rules/todo.ts';
+import { lineWidthRule } from './rules/width.ts';
 
-export const rules: readonly Rule[] = [
-  ...[syntax, direction, entry, realHost, proof, systems, dependencies, pure],
-  ...[size, functionSize, width, names, neededServer, todo],
-  ...[scripts, exports, links, architecture],
+export const lintRules: readonly LintRule[] = [
+  ...[
+    erasableSyntaxRule,
+    importDirectionRule,
+    importViaIndexRule,
+    realHostImportRule,
+    noVerificationImportsRule,
+    exampleSystemImportsRule,
+    declaredDependenciesRule,
+    deterministicCoreRule,
+  ],
+  ...[
+    fileLengthRule,
+    functionLengthRule,
+    lineWidthRule,
+    fileNamingRule,
+    testServerSuffixRule,
+    todoCommentRule,
+  ],
+  ...[npmScriptsRule, packageExportsRule, brokenLinksRule, architectureDocRule],
 ];

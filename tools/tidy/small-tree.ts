@@ -1,17 +1,20 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { describeFinding, type Rule } from './finding.ts';
-import { readTree } from './tree.ts';
+import { formatLintFinding, type LintRule } from './finding.ts';
+import { readRepositoryTree } from './tree.ts';
 
 /** Returns a rule's findings, as printed, for a repository of these files. */
-export function findingsOf(rule: Rule, files: Readonly<Record<string, string>>): string[] {
-  return inSmallTree(files, (root) => {
-    return [...rule.check(readTree(root))].map((finding) => describeFinding(rule, finding));
+export function lintFindingsForFiles(rule: LintRule, files: Readonly<Record<string, string>>): string[] {
+  return withTemporaryRepository(files, (root) => {
+    return [...rule.check(readRepositoryTree(root))].map((finding) => formatLintFinding(rule, finding));
   });
 }
 
-export function inSmallTree<T>(files: Readonly<Record<string, string>>, use: (root: string) => T): T {
+export function withTemporaryRepository<T>(
+  files: Readonly<Record<string, string>>,
+  use: (root: string) => T,
+): T {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-tidy-'));
   try {
     for (const [name, text] of Object.entries(files)) {
@@ -25,7 +28,7 @@ export function inSmallTree<T>(files: Readonly<Record<string, string>>, use: (ro
 }
 
 /** A package.json that exports these folders of src, each without the name of its group. */
-export function manifest(...exported: string[]): string {
+export function testPackageJson(...exported: string[]): string {
   const exports = Object.fromEntries(
     exported.map((folder) => [folder.replace(/^([^/]+\/)?/, './'), `./src/${folder}/index.ts`]),
   );

@@ -1,14 +1,14 @@
 import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
 import { type Comment, type Program, parse } from 'acorn';
-import type { Manifest, TextFile } from './files.ts';
+import type { PackageManifest, TextFile } from './files.ts';
 import { type ImportSite, importsOf } from './imports.ts';
 
 /**
  * A parsed source file. TypeScript is parsed as Node runs it: types are replaced by spaces, so the remaining
  * code keeps its lines and columns.
  */
-export interface Source extends TextFile {
+export interface ParsedSourceFile extends TextFile {
   /** Empty when the file cannot be parsed. */
   readonly program: Program;
   readonly syntaxError: { readonly line: number; readonly sentence: string } | undefined;
@@ -24,11 +24,11 @@ export interface NonCodeLine {
   readonly text: string;
 }
 
-export function parseSource(file: TextFile, manifest: Manifest): Source {
+export function parseSource(file: TextFile, manifest: PackageManifest): ParsedSourceFile {
   const comments: Comment[] = [];
   let code = file.text;
   let program: Program = { type: 'Program', body: [], sourceType: 'module', start: 0, end: 0 };
-  let syntaxError: Source['syntaxError'];
+  let syntaxError: ParsedSourceFile['syntaxError'];
   try {
     if (file.path.endsWith('.ts')) code = stripTypeScriptTypes(file.text, { mode: 'strip' });
     program = parse(code, {

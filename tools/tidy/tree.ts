@@ -1,15 +1,15 @@
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Manifest, TextFile } from './files.ts';
-import { isGenerated } from './layout.ts';
-import { parseSource, type Source } from './source.ts';
+import type { PackageManifest, TextFile } from './files.ts';
+import { isGeneratedFile } from './layout.ts';
+import { type ParsedSourceFile, parseSource } from './source.ts';
 
 /** The input of a rule: every file of the repository, read once. Paths are relative, with `/`. */
-export interface Tree {
+export interface RepositoryTree {
   readonly files: ReadonlyMap<string, TextFile>;
   /** Code that was written by hand. */
-  readonly sources: readonly Source[];
-  readonly manifest: Manifest;
+  readonly sources: readonly ParsedSourceFile[];
+  readonly manifest: PackageManifest;
   /** True for any file or folder of the repository, also one whose text is not read. */
   has(path: string): boolean;
   /** The paths of all folders. */
@@ -21,7 +21,7 @@ const ignored = new Set(['node_modules', '.git', '.holdfast', '.cache', 'coverag
 const userProject = 'tools/product/workspace';
 const textual = /\.(ts|tsx|mjs|js|json|md|sh|proto|ya?ml|html|css)$/;
 
-export function readTree(root: string): Tree {
+export function readRepositoryTree(root: string): RepositoryTree {
   const files = new Map<string, TextFile>();
   const others = new Set<string>();
   const folders = new Set<string>();
@@ -44,7 +44,7 @@ export function readTree(root: string): Tree {
   visit('');
   const manifest = readManifest(files.get('package.json')?.text);
   const code = [...files.values()].filter(
-    (file) => /\.(ts|mjs|js)$/.test(file.path) && !isGenerated(file.path),
+    (file) => /\.(ts|mjs|js)$/.test(file.path) && !isGeneratedFile(file.path),
   );
   return {
     files,
@@ -55,9 +55,10 @@ export function readTree(root: string): Tree {
   };
 }
 
-function readManifest(text: string | undefined): Manifest {
-  const empty: Manifest = { name: '', exports: {}, bin: {}, scripts: {}, dependencies: {} };
-  const manifest = text === undefined ? empty : { ...empty, ...(JSON.parse(text) as Partial<Manifest>) };
+function readManifest(text: string | undefined): PackageManifest {
+  const empty: PackageManifest = { name: '', exports: {}, bin: {}, scripts: {}, dependencies: {} };
+  const manifest =
+    text === undefined ? empty : { ...empty, ...(JSON.parse(text) as Partial<PackageManifest>) };
   // An export with conditions counts as its default.
   const exports = Object.entries(manifest.exports).map(([name, target]) => [
     name,

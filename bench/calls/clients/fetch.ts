@@ -1,5 +1,5 @@
-import { check, loop } from '../loop.ts';
+import { checkEchoResponse, runClosedCallLoop } from '../loop.ts';
 
 const url = `http://127.0.0.1:${process.argv[2]}/echo?msg=hello`;
 
-await loop(async () => check(await (await fetch(url)).json()));
+await runClosedCallLoop(async () => checkEchoResponse(await (await fetch(url)).json()));

@@ -1,9 +1,9 @@
 import { Pool } from 'undici';
-import { check, concurrency, loop } from '../loop.ts';
+import { callConcurrency, checkEchoResponse, runClosedCallLoop } from '../loop.ts';
 
-const pool = new Pool(`http://127.0.0.1:${process.argv[2]}`, { connections: concurrency });
+const pool = new Pool(`http://127.0.0.1:${process.argv[2]}`, { connections: callConcurrency });
 
-await loop(async () => {
+await runClosedCallLoop(async () => {
   const { body } = await pool.request({ method: 'GET', path: '/echo?msg=hello' });
-  check(await body.json());
+  checkEchoResponse(await body.json());
 });

@@ -1,8 +1,8 @@
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
 import { EchoReplySchema, EchoRequestSchema } from '../../../systems/echo/gen/service_a_pb.js';
-import { peer } from '../peers.ts';
+import { loadPeerLibrary } from '../peers.ts';
 
-const grpc = peer('@grpc/grpc-js');
+const grpc = loadPeerLibrary('@grpc/grpc-js');
 const server = new grpc.Server();
 const definition = {
   path: '/serviceA.ServiceA/Echo',

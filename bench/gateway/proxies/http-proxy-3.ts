@@ -1,9 +1,12 @@
 import { Agent, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { peer } from '../../calls/peers.ts';
+import { loadPeerLibrary } from '../../calls/peers.ts';
 
 const [target] = process.argv.slice(2);
 // Without an agent it opens a connection for each request.
-const proxy = peer('http-proxy-3').createProxyServer({ target, agent: new Agent({ keepAlive: true }) });
+const proxy = loadPeerLibrary('http-proxy-3').createProxyServer({
+  target,
+  agent: new Agent({ keepAlive: true }),
+});
 const server = createServer((request, response) => proxy.web(request, response));
 server.listen(0, '127.0.0.1', () => console.log(`ready ${(server.address() as AddressInfo).port}`));

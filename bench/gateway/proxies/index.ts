@@ -2,22 +2,23 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { ServiceProcess } from 'holdfast/service/testing';
-import { type Child, cpuUsOf, memoryMibOf, startChild } from '../../measure/child.ts';
+import { cpuUsOf, type MeasuredProcess, memoryMibOf, startMeasuredProcess } from '../../measure/child.ts';
 import { freePorts } from '../../measure/ports.ts';
 import { startNginxWith, startProgram } from '../../measure/programs.ts';
 
 /** Each function starts a proxy with one worker, in front of an upstream such as `127.0.0.1:20000`. */
-export const proxies: Readonly<Record<string, (upstream: string) => Promise<Child>>> = {
-  nginx: startNginxProxy,
-  HAProxy: startHaproxy,
-  holdfast: (upstream) => startGateway(upstream, unprotected),
-  'holdfast, protected': (upstream) => startGateway(upstream, protecting),
-  '@fastify/http-proxy': (upstream) => startNodeProxy('fastify', upstream),
-  'http-proxy-3': (upstream) => startNodeProxy('http-proxy-3', upstream),
-};
+export const proxyStartersByName: Readonly<Record<string, (upstream: string) => Promise<MeasuredProcess>>> =
+  {
+    nginx: startNginxProxy,
+    HAProxy: startHaproxy,
+    holdfast: (upstream) => startGateway(upstream, unprotectedGatewayConfig),
+    'holdfast, protected': (upstream) => startGateway(upstream, protecting),
+    '@fastify/http-proxy': (upstream) => startNodeProxy('fastify', upstream),
+    'http-proxy-3': (upstream) => startNodeProxy('http-proxy-3', upstream),
+  };
 
 /** One route, with no authentication or limits. */
-export const unprotected = {
+export const unprotectedGatewayConfig = {
   routes: [{ prefix: '/up', service: 'up', rateLimit: false }],
   services: { up: { inFlightMax: 1_024 } },
 };
@@ -35,7 +36,7 @@ export async function startGateway(
   upstream: string,
   config: object,
   more: Readonly<Record<string, string>> = {},
-): Promise<Child> {
+): Promise<MeasuredProcess> {
   const env = {
     ...more,
     UPSTREAM: `http://${upstream}`,
@@ -55,15 +56,15 @@ export async function startGateway(
   };
 }
 
-function startNodeProxy(name: string, upstream: string): Promise<Child> {
-  return startChild(path.join(import.meta.dirname, `${name}.ts`), [`http://${upstream}`]);
+function startNodeProxy(name: string, upstream: string): Promise<MeasuredProcess> {
+  return startMeasuredProcess(path.join(import.meta.dirname, `${name}.ts`), [`http://${upstream}`]);
 }
 
 /** With `tls` it terminates TLS with these files. */
 export async function startNginxProxy(
   upstream: string,
   tls?: { cert: string; key: string },
-): Promise<Child> {
+): Promise<MeasuredProcess> {
   const [port = 0] = await freePorts(1);
   return startNginxWith(
     port,
@@ -77,7 +78,7 @@ export async function startNginxProxy(
   );
 }
 
-async function startHaproxy(upstream: string): Promise<Child> {
+async function startHaproxy(upstream: string): Promise<MeasuredProcess> {
   const [port = 0] = await freePorts(1);
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-haproxy-'));
   const config = path.join(folder, 'haproxy.cfg');

@@ -1,10 +1,10 @@
 import { freePorts } from '../../measure/ports.ts';
 import { requireProgram } from '../../measure/programs.ts';
 import { requestJson } from './request.ts';
-import { type Member, Store } from './store.ts';
+import { StoreServerCluster, type StoreServerSpec } from './store.ts';
 
 /** Starts three etcd members with default settings. A write is acknowledged once two disks have it. */
-export async function startEtcd(folder: string, size = 3): Promise<Store> {
+export async function startEtcd(folder: string, size = 3): Promise<StoreServerCluster> {
   requireProgram('etcd', 'etcd-server');
   const ports = await freePorts(2 * size);
   const names = Array.from({ length: size }, (_, index) => `etcd-${index + 1}`);
@@ -14,10 +14,10 @@ export async function startEtcd(folder: string, size = 3): Promise<Store> {
   const members = names.map((name, index) =>
     member(name, clientUrls[index] as string, peerUrls[index] as string, cluster),
   );
-  return Store.start('etcd', folder, members);
+  return StoreServerCluster.start('etcd', folder, members);
 }
 
-function member(name: string, clientUrl: string, peerUrl: string, cluster: string): Member {
+function member(name: string, clientUrl: string, peerUrl: string, cluster: string): StoreServerSpec {
   return {
     address: clientUrl.slice('http://'.length),
     command: (data) => ({

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { freePorts } from '../../measure/ports.ts';
-import { requestJson, timeoutMs } from './request.ts';
-import { type Member, Store } from './store.ts';
+import { requestJson, storeRequestTimeoutMs } from './request.ts';
+import { StoreServerCluster, type StoreServerSpec } from './store.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const main = path.join(root, 'systems/kvs/replica/main.ts');
@@ -10,10 +10,10 @@ const compiled = path.join(root, 'node_modules/.cache/holdfast/compiled');
 const clusterKey = 'a-key-that-only-this-bench-uses-0002';
 
 /** Three replicas of our own store, as `holdfast up` would start them. */
-export async function startKvs(folder: string, size = 3): Promise<Store> {
+export async function startKvs(folder: string, size = 3): Promise<StoreServerCluster> {
   const ports = await freePorts(size);
   const addresses = ports.map((port) => `127.0.0.1:${port}`);
-  return Store.start(
+  return StoreServerCluster.start(
     'kvs',
     folder,
     addresses.map((address) => member(address, addresses)),
@@ -25,13 +25,13 @@ async function isWrittenOn(copies: number, url: string): Promise<boolean> {
     method: 'PUT',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ value: 'yes', copies }),
-    signal: AbortSignal.timeout(timeoutMs),
+    signal: AbortSignal.timeout(storeRequestTimeoutMs),
   });
   await response.text();
   return response.status === 200 || response.status === 201;
 }
 
-function member(address: string, addresses: readonly string[]): Member {
+function member(address: string, addresses: readonly string[]): StoreServerSpec {
   return {
     address,
     command: (data) => ({

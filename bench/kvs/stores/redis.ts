@@ -2,17 +2,17 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { freePorts } from '../../measure/ports.ts';
 import { requireProgram } from '../../measure/programs.ts';
-import { timeoutMs } from './request.ts';
-import { type Member, Store } from './store.ts';
+import { storeRequestTimeoutMs } from './request.ts';
+import { StoreServerCluster, type StoreServerSpec } from './store.ts';
 
 /** Starts one Redis without replicas, which acknowledges a write once it is on disk. */
-export async function startRedis(folder: string): Promise<Store> {
+export async function startRedis(folder: string): Promise<StoreServerCluster> {
   requireProgram('redis-server', 'redis-server');
   const [port] = await freePorts(1);
-  return Store.start('redis', folder, [member(port as number)]);
+  return StoreServerCluster.start('redis', folder, [member(port as number)]);
 }
 
-function member(port: number): Member {
+function member(port: number): StoreServerSpec {
   const read = (key: string): Promise<string | undefined> => ask(port, `GET ${key}`);
   return {
     address: `127.0.0.1:${port}`,
@@ -30,7 +30,7 @@ function member(port: number): Member {
 
 /** Sends one command on a new connection. Rejects while Redis is still loading its data. */
 async function ask(port: number, command: string): Promise<string | undefined> {
-  const socket = connect(port, '127.0.0.1').setTimeout(timeoutMs, () => socket.destroy());
+  const socket = connect(port, '127.0.0.1').setTimeout(storeRequestTimeoutMs, () => socket.destroy());
   try {
     await once(socket, 'connect');
     socket.end(`${command}\r\nQUIT\r\n`);

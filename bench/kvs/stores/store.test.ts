@@ -4,10 +4,10 @@ import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { freePorts } from '../../measure/ports.ts';
 import { requestJson } from './request.ts';
-import { type Member, Store } from './store.ts';
+import { StoreServerCluster, type StoreServerSpec } from './store.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-store-test-'));
-let started: Store | undefined;
+let started: StoreServerCluster | undefined;
 
 afterAll(async () => {
   await started?.stop();
@@ -23,7 +23,7 @@ const counting = `
   require('node:http').createServer((_, response) => response.end(JSON.stringify({ starts })))
     .listen(Number(port), '127.0.0.1');`;
 
-function member(port: number, program: string): Member {
+function member(port: number, program: string): StoreServerSpec {
   const ask = () => requestJson(`http://127.0.0.1:${port}/`);
   return {
     address: `127.0.0.1:${port}`,
@@ -38,7 +38,7 @@ function member(port: number, program: string): Member {
 
 it('starts servers, kills one, and starts it again with its data', async () => {
   const members = (await freePorts(2)).map((port) => member(port, counting));
-  started = await Store.start('counting', folder, members);
+  started = await StoreServerCluster.start('counting', folder, members);
   expect(await started.read(0, '')).toBe('1');
   expect(started.cpuUs()).toBeGreaterThan(0);
   expect(started.memoryMib()).toHaveLength(2);
@@ -52,6 +52,8 @@ it('starts servers, kills one, and starts it again with its data', async () => {
 
 it('reports the output of a server that exits before it is ready', async () => {
   const [port] = await freePorts(1);
-  const failing = Store.start('failing', folder, [member(port as number, 'throw new Error("no room")')]);
+  const failing = StoreServerCluster.start('failing', folder, [
+    member(port as number, 'throw new Error("no room")'),
+  ]);
   await expect(failing).rejects.toThrow(/failing 1 of 1 ended with 1:.*no room/s);
 });

@@ -13,7 +13,7 @@ const pollMs = 10;
 const saidMax = 2_000;
 
 /** Describes how to start and query one server. */
-export interface Member {
+export interface StoreServerSpec {
   /** The address for clients, such as `127.0.0.1:8090`. */
   readonly address: string;
   /** Returns the command that starts the server with its data in `folder`. */
@@ -37,21 +37,25 @@ process.once('exit', () => {
 });
 
 /** The servers of one store, each a process with a folder for its data. */
-export class Store {
+export class StoreServerCluster {
   readonly #name: string;
   readonly #folder: string;
-  readonly #members: readonly Member[];
+  readonly #members: readonly StoreServerSpec[];
   readonly #children: ChildProcess[] = [];
 
-  private constructor(name: string, folder: string, members: readonly Member[]) {
+  private constructor(name: string, folder: string, members: readonly StoreServerSpec[]) {
     this.#name = name;
     this.#folder = folder;
     this.#members = members;
   }
 
   /** Starts all at once, and waits until each takes requests. */
-  static async start(name: string, folder: string, members: readonly Member[]): Promise<Store> {
-    const store = new Store(name, folder, members);
+  static async start(
+    name: string,
+    folder: string,
+    members: readonly StoreServerSpec[],
+  ): Promise<StoreServerCluster> {
+    const store = new StoreServerCluster(name, folder, members);
     for (const index of members.keys()) store.startAgain(index);
     try {
       await Promise.all(members.map((_, index) => store.ready(index)));
@@ -140,7 +144,7 @@ export class Store {
     await Promise.all(this.#children.map((_, index) => this.kill(index)));
   }
 
-  #member(index: number): Member {
+  #member(index: number): StoreServerSpec {
     return must(this.#members[index], 'there is such a member');
   }
 

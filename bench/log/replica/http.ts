@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { ReplicatedLog } from 'holdfast/replicated-log';
-import { commandOf, type KeyValueMachine } from './values.ts';
+import { encodePutCommand, type KeyValueMachine } from './values.ts';
 
 interface KeyRoute {
   readonly Params: { readonly key: string };
@@ -11,7 +11,7 @@ interface KeyRoute {
 export function serveHttp(app: FastifyInstance, log: ReplicatedLog, values: KeyValueMachine): void {
   app.get('/leader', () => ({ id: log.status().leader?.id ?? null, isLeading: log.status().isLeading }));
   app.put<KeyRoute>('/kvs/:key', ({ params, body }, reply) => {
-    log.propose(commandOf(params.key, Buffer.from(body.value)), ({ kind }) => {
+    log.propose(encodePutCommand(params.key, Buffer.from(body.value)), ({ kind }) => {
       if (kind === 'applied') send(reply, 200, '{"result":"written"}');
       else send(reply, kind === 'not-leader' ? 421 : 503, `{"error":"${kind}"}`);
     });

@@ -5,7 +5,7 @@ import { must } from 'holdfast/std';
 import type { KeyValueMachine } from './values.ts';
 
 /** Requests over link. The payload of `put` is a command as it stands in the log; that of `get` is a key. */
-export const requestKinds = { put: 1, get: 2 } as const;
+export const keyValueRequestKinds = { put: 1, get: 2 } as const;
 
 interface ServeOptions extends Pick<LinksOptions, 'address' | 'session'> {
   readonly host: Host;
@@ -13,7 +13,13 @@ interface ServeOptions extends Pick<LinksOptions, 'address' | 'session'> {
   readonly values: KeyValueMachine;
 }
 
-export function serveLinks({ host, address, session, log, values }: ServeOptions): Promise<void> {
+export function serveKeyValueOverLinks({
+  host,
+  address,
+  session,
+  log,
+  values,
+}: ServeOptions): Promise<void> {
   const links = new Links({
     host,
     address,
@@ -23,7 +29,7 @@ export function serveLinks({ host, address, session, log, values }: ServeOptions
       down: () => undefined,
       message: () => undefined,
       request(_link, kind, payload, reply) {
-        if (kind === requestKinds.put) {
+        if (kind === keyValueRequestKinds.put) {
           log.propose(payload, (answer) => {
             if (answer.kind === 'applied') reply.answer(answer.result);
             else reply.refuse(answer.kind);

@@ -6,7 +6,7 @@ import { openReplicatedLog, type ReplicatedLog } from 'holdfast/replicated-log';
 import { defineService, runService } from 'holdfast/service';
 import { must } from 'holdfast/std';
 import { serveHttp } from './http.ts';
-import { serveLinks } from './links.ts';
+import { serveKeyValueOverLinks } from './links.ts';
 import { KeyValueMachine } from './values.ts';
 
 /**
@@ -27,7 +27,7 @@ const replica = defineService({
     context.acceptConnections(linkMagic, (connection) => log.accept(connection));
     serveHttp(app, log, values);
     const address = must(LINK_ADDRESS, 'LINK_ADDRESS');
-    await serveLinks({ host: context.host, address, session: randomUUID(), log, values });
+    await serveKeyValueOverLinks({ host: context.host, address, session: randomUUID(), log, values });
   },
 });
 await runService(replica, { host, port: Number(PORT), listenOn: '127.0.0.1' });

@@ -44,7 +44,7 @@ export class KeyValueMachine implements StateMachine {
 
 const writer = new ByteWriter(4 * 1024);
 
-export function commandOf(key: string, value: Uint8Array): Uint8Array {
+export function encodePutCommand(key: string, value: Uint8Array): Uint8Array {
   writer.text(key);
   writer.bytes(value);
   return writer.take();

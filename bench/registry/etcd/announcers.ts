@@ -1,15 +1,21 @@
-import { type Announcer, serveAnnouncers } from '../announcing.ts';
-import { TrafficCount } from '../traffic.ts';
-import { registrationAtVersion, serviceName, stateAtVersion } from '../versions.ts';
-import { EtcdClient, grantedLease, grantRequest, leaseRequest, putRequest } from './wire.ts';
+import { type RegisteringInstance, runRegisteringInstances } from '../announcing.ts';
+import { SocketTrafficCounter } from '../traffic.ts';
+import { instanceStateAtVersion, registrationAtVersion, serviceName } from '../versions.ts';
+import {
+  decodeGrantedLeaseId,
+  EtcdClient,
+  encodeLeaseGrantRequest,
+  encodeLeaseIdRequest,
+  putRequest,
+} from './wire.ts';
 
 const [address = ''] = process.argv.slice(2);
-const traffic = new TrafficCount();
+const traffic = new SocketTrafficCounter();
 /** The same lease as ours, renewed after a third of it as etcd's own client does. */
 const leaseS = 6;
 
 /** A lease, a key under it, and one stream on which the lease is kept alive. */
-class EtcdAnnouncer implements Announcer {
+class EtcdAnnouncer implements RegisteringInstance {
   readonly #index: number;
   readonly #client = new EtcdClient(address);
   readonly #keepAlive = this.#client.stream('keepAlive', () => {
@@ -25,14 +31,17 @@ class EtcdAnnouncer implements Announcer {
   }
 
   async start(version: number): Promise<void> {
-    this.#lease = grantedLease(await this.#client.ask('grant', grantRequest(leaseS)));
+    this.#lease = decodeGrantedLeaseId(await this.#client.ask('grant', encodeLeaseGrantRequest(leaseS)));
     traffic.requests += 1;
     await this.#put(version);
-    this.#renewing = setInterval(() => this.#keepAlive(leaseRequest(this.#lease)), (leaseS * 1_000) / 3);
+    this.#renewing = setInterval(
+      () => this.#keepAlive(encodeLeaseIdRequest(this.#lease)),
+      (leaseS * 1_000) / 3,
+    );
   }
 
   change(version: number): void {
-    const moment = stateAtVersion(version);
+    const moment = instanceStateAtVersion(version);
     if (moment === 'starting') void this.start(version);
     else if (moment === 'gone') void this.#leave();
     else void this.#put(version);
@@ -47,9 +56,9 @@ class EtcdAnnouncer implements Announcer {
 
   async #leave(): Promise<void> {
     clearInterval(this.#renewing);
-    await this.#client.ask('revoke', leaseRequest(this.#lease));
+    await this.#client.ask('revoke', encodeLeaseIdRequest(this.#lease));
     traffic.requests += 1;
   }
 }
 
-serveAnnouncers(traffic, (index) => new EtcdAnnouncer(index));
+runRegisteringInstances(traffic, (index) => new EtcdAnnouncer(index));

@@ -1,18 +1,18 @@
 import type { Instance } from 'holdfast/calls';
-import { TrafficCount } from '../traffic.ts';
-import { instanceIndexOf, serviceName, versionOf } from '../versions.ts';
+import { SocketTrafficCounter } from '../traffic.ts';
+import { instanceIndexOf, instanceVersionOf, serviceName } from '../versions.ts';
 import { serveWatchers, type WatchRecorder } from '../watching.ts';
 import {
+  decodeRangeResponse,
+  decodeWatchResponse,
   EtcdClient,
-  prefixRequest,
-  rangeReply,
+  encodePrefixRangeRequest,
   type WatchEvent,
-  watchReply,
   watchRequest,
 } from './wire.ts';
 
 const [address = ''] = process.argv.slice(2);
-const traffic = new TrafficCount();
+const traffic = new SocketTrafficCounter();
 const prefix = `/${serviceName}/`;
 
 serveWatchers(
@@ -24,10 +24,12 @@ serveWatchers(
 /** Lists at a revision and then watches from it, as etcd's clients do. */
 async function open(sight: WatchRecorder): Promise<void> {
   const client = new EtcdClient(address);
-  const { revision, events } = rangeReply(await client.ask('range', prefixRequest(prefix)));
+  const { revision, events } = decodeRangeResponse(
+    await client.ask('range', encodePrefixRangeRequest(prefix)),
+  );
   for (const event of events) note(event, sight);
   const watch = client.stream('watch', (message) => {
-    for (const event of watchReply(message)) note(event, sight);
+    for (const event of decodeWatchResponse(message)) note(event, sight);
   });
   watch(watchRequest(prefix, revision + 1n));
 }
@@ -35,5 +37,5 @@ async function open(sight: WatchRecorder): Promise<void> {
 function note({ isDelete, key, value }: WatchEvent, sight: WatchRecorder): void {
   const index = instanceIndexOf(key);
   if (isDelete) sight.dropped(index);
-  else sight.shows(index, versionOf(JSON.parse(Buffer.from(value).toString()) as Instance));
+  else sight.shows(index, instanceVersionOf(JSON.parse(Buffer.from(value).toString()) as Instance));
 }

@@ -10,14 +10,16 @@ export interface WatchEvent {
   readonly value: Bytes;
 }
 
-export const grantRequest = (ttlS: number): Bytes => new BinaryWriter().tag(1, 0).int64(ttlS).finish();
+export const encodeLeaseGrantRequest = (ttlS: number): Bytes =>
+  new BinaryWriter().tag(1, 0).int64(ttlS).finish();
 
-export const leaseRequest = (lease: bigint): Bytes => new BinaryWriter().tag(1, 0).int64(lease).finish();
+export const encodeLeaseIdRequest = (lease: bigint): Bytes =>
+  new BinaryWriter().tag(1, 0).int64(lease).finish();
 
 export const putRequest = (key: string, value: string, lease: bigint): Bytes =>
   new BinaryWriter().tag(1, 2).string(key).tag(2, 2).string(value).tag(3, 0).int64(lease).finish();
 
-export const prefixRequest = (prefix: string): Bytes =>
+export const encodePrefixRangeRequest = (prefix: string): Bytes =>
   new BinaryWriter().tag(1, 2).string(prefix).tag(2, 2).string(endOfPrefix(prefix)).finish();
 
 export const watchRequest = (prefix: string, fromRevision: bigint): Bytes => {
@@ -29,13 +31,16 @@ const endOfPrefix = (prefix: string): string =>
   prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 
 /** The ID of LeaseGrantResponse. */
-export function grantedLease(reply: Bytes): bigint {
+export function decodeGrantedLeaseId(reply: Bytes): bigint {
   let lease = 0n;
   each(reply, { 2: (reader) => (lease = BigInt(reader.int64())) });
   return lease;
 }
 
-export function rangeReply(reply: Bytes): { readonly revision: bigint; readonly events: WatchEvent[] } {
+export function decodeRangeResponse(reply: Bytes): {
+  readonly revision: bigint;
+  readonly events: WatchEvent[];
+} {
   const events: WatchEvent[] = [];
   let revision = 0n;
   each(reply, {
@@ -45,7 +50,7 @@ export function rangeReply(reply: Bytes): { readonly revision: bigint; readonly 
   return { revision, events };
 }
 
-export function watchReply(reply: Bytes): WatchEvent[] {
+export function decodeWatchResponse(reply: Bytes): WatchEvent[] {
   const events: WatchEvent[] = [];
   each(reply, {
     11: (reader) => {

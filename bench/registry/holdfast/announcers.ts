@@ -1,19 +1,19 @@
 import { channel } from 'node:diagnostics_channel';
 import { nodeHost } from 'holdfast/host/node';
 import { type Announcement, createRegistryClient, newIncarnation } from 'holdfast/registry';
-import { type Announcer, serveAnnouncers } from '../announcing.ts';
+import { type RegisteringInstance, runRegisteringInstances } from '../announcing.ts';
 import { nowUs } from '../messages.ts';
-import { TrafficCount } from '../traffic.ts';
-import { registrationAtVersion, serviceName, stateAtVersion } from '../versions.ts';
+import { SocketTrafficCounter } from '../traffic.ts';
+import { instanceStateAtVersion, registrationAtVersion, serviceName } from '../versions.ts';
 
 const [address = '', key] = process.argv.slice(2);
 const host = nodeHost({ faultsAllowed: false });
-const traffic = new TrafficCount();
+const traffic = new SocketTrafficCounter();
 channel('undici:request:headers').subscribe(() => {
   traffic.requests += 1;
 });
 
-class HoldfastAnnouncer implements Announcer {
+class HoldfastAnnouncer implements RegisteringInstance {
   readonly #index: number;
   readonly #listed = Promise.withResolvers<void>();
   readonly #client = createRegistryClient({
@@ -41,7 +41,7 @@ class HoldfastAnnouncer implements Announcer {
   }
 
   change(version: number): void {
-    const moment = stateAtVersion(version);
+    const moment = instanceStateAtVersion(version);
     if (moment === 'starting') void this.start(version);
     else if (moment === 'gone') this.#announcement?.withdraw((confirmed) => this.#gone(confirmed));
     else this.#announcement?.setState(moment);
@@ -53,4 +53,4 @@ class HoldfastAnnouncer implements Announcer {
   }
 }
 
-serveAnnouncers(traffic, (index) => new HoldfastAnnouncer(index));
+runRegisteringInstances(traffic, (index) => new HoldfastAnnouncer(index));

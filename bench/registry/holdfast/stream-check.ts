@@ -1,6 +1,6 @@
 import { channel } from 'node:diagnostics_channel';
 import { limits, type Position, parsePosition, type SseBlock, SseParser } from 'holdfast/registry';
-import type { StreamCount } from '../messages.ts';
+import type { WatchRevisionCounts } from '../messages.ts';
 
 interface Stream {
   readonly parser: SseParser;
@@ -11,7 +11,7 @@ interface Stream {
  * Observes every watch stream of this process, independently of the client under measurement. There is one
  * service, so each revision after a stream's start must arrive exactly once and in order.
  */
-export class StreamCheck {
+export class WatchRevisionChecker {
   readonly #streams = new WeakMap<object, Stream>();
   #changes = 0;
   #outOfOrder = 0;
@@ -27,7 +27,7 @@ export class StreamCheck {
     });
   }
 
-  read(): StreamCount {
+  read(): WatchRevisionCounts {
     return {
       changes: this.#changes,
       outOfOrder: this.#outOfOrder,

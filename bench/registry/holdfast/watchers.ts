@@ -2,15 +2,15 @@ import type { Instance } from 'holdfast/calls';
 import { nodeHost } from 'holdfast/host/node';
 import { createRegistryClient } from 'holdfast/registry';
 import { nowUs } from '../messages.ts';
-import { TrafficCount } from '../traffic.ts';
-import { instanceIndexOf, serviceName, versionOf } from '../versions.ts';
+import { SocketTrafficCounter } from '../traffic.ts';
+import { instanceIndexOf, instanceVersionOf, serviceName } from '../versions.ts';
 import { serveWatchers, type WatchRecorder } from '../watching.ts';
-import { StreamCheck } from './stream-check.ts';
+import { WatchRevisionChecker } from './stream-check.ts';
 
 const [address = '', key] = process.argv.slice(2);
 const host = nodeHost({ faultsAllowed: false });
-const traffic = new TrafficCount();
-const check = new StreamCheck();
+const traffic = new SocketTrafficCounter();
+const check = new WatchRevisionChecker();
 
 serveWatchers(traffic, open, () => check.read());
 
@@ -40,8 +40,9 @@ function compare(before: readonly Instance[], after: readonly Instance[], sight:
       noted += 1;
     }
     const old = before[at]?.id === instance.id ? before[at++] : undefined;
-    if (old === instance || (old !== undefined && versionOf(old) === versionOf(instance))) continue;
-    sight.shows(instanceIndexOf(instance.id), versionOf(instance));
+    if (old === instance || (old !== undefined && instanceVersionOf(old) === instanceVersionOf(instance)))
+      continue;
+    sight.shows(instanceIndexOf(instance.id), instanceVersionOf(instance));
     noted += 1;
   }
   for (const { id } of before.slice(at)) {

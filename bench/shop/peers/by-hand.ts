@@ -1,16 +1,18 @@
 // The shop on Fastify, pg and graphile-worker. Its mail is a transactional job. It has no saga, so a crash
 // between the charge and the order leaves the customer charged.
 
-import { peer } from '../../calls/peers.ts';
-import { type Order, pool, serveShop, statements, url } from './tables.ts';
+import { loadPeerLibrary } from '../../calls/peers.ts';
+import { type Order, serveShop, shopDatabasePool, shopDatabaseUrl, shopSqlStatements } from './tables.ts';
 
-const { run, Logger } = peer('graphile-worker');
+const { run, Logger } = loadPeerLibrary('graphile-worker');
 
 await run({
-  connectionString: url,
+  connectionString: shopDatabaseUrl,
   logger: new Logger(() => () => {}),
   noHandleSignals: true,
-  taskList: { mail: async (order: Order) => void (await pool.query(statements.mail(order))) },
+  taskList: {
+    mail: async (order: Order) => void (await shopDatabasePool.query(shopSqlStatements.mail(order))),
+  },
   // The batching that its manual advises for throughput.
   preset: {
     worker: {
@@ -23,10 +25,10 @@ await run({
 });
 
 async function store(order: Order): Promise<boolean> {
-  const client = await pool.connect();
+  const client = await shopDatabasePool.connect();
   try {
     await client.query('BEGIN');
-    const isStored = (await client.query(statements.order(order))).rowCount === 1;
+    const isStored = (await client.query(shopSqlStatements.order(order))).rowCount === 1;
     const text = "SELECT FROM graphile_worker.add_job('mail', $1)";
     if (isStored) await client.query({ name: 'enqueue', text, values: [JSON.stringify(order)] });
     await client.query('COMMIT');
@@ -39,9 +41,9 @@ async function store(order: Order): Promise<boolean> {
 }
 
 await serveShop(async (order) => {
-  const { rows } = await pool.query(statements.charge(order));
+  const { rows } = await shopDatabasePool.query(shopSqlStatements.charge(order));
   if (await store(order)) return Number(rows[0].payment);
 
-  await pool.query(statements.refund(order));
+  await shopDatabasePool.query(shopSqlStatements.refund(order));
   return undefined;
 });

@@ -11,12 +11,12 @@ export interface Order {
   readonly item?: string;
 }
 
-export const url = process.env.DATABASE_URL as string;
-export const pool = new pg.Pool({ connectionString: url, max: 10 });
-pool.on('error', (error) => console.error(error));
-pool.on('connect', (client) => client.on('error', () => {}));
+export const shopDatabaseUrl = process.env.DATABASE_URL as string;
+export const shopDatabasePool = new pg.Pool({ connectionString: shopDatabaseUrl, max: 10 });
+shopDatabasePool.on('error', (error) => console.error(error));
+shopDatabasePool.on('connect', (client) => client.on('error', () => {}));
 
-await pool.query(`
+await shopDatabasePool.query(`
   CREATE TABLE charges (payment BIGSERIAL PRIMARY KEY, id TEXT NOT NULL UNIQUE, cents BIGINT NOT NULL);
   CREATE TABLE orders (id TEXT NOT NULL, email TEXT NOT NULL, cents BIGINT NOT NULL, item TEXT UNIQUE);
   CREATE TABLE mails (number BIGSERIAL PRIMARY KEY, id TEXT NOT NULL, email TEXT NOT NULL,
@@ -24,7 +24,7 @@ await pool.query(`
   CREATE INDEX mails_by_email ON mails (email, number)`);
 
 /** `pg` prepares a statement that has a name. */
-export const statements = {
+export const shopSqlStatements = {
   charge: ({ id, cents }: Order) => ({
     name: 'charge',
     text: `INSERT INTO charges (id, cents) VALUES ($1, $2)
@@ -64,7 +64,7 @@ export async function serveShop(place: (order: Order) => Promise<number | undefi
     return payment === undefined ? reply.code(409).send({ error: 'This item is sold.' }) : { payment };
   });
   app.get<{ Params: { email: string } }>('/mail/:email', async ({ params }) => {
-    const { rows } = await pool.query('SELECT id FROM mails WHERE email = $1 ORDER BY number', [
+    const { rows } = await shopDatabasePool.query('SELECT id FROM mails WHERE email = $1 ORDER BY number', [
       params.email,
     ]);
     return rows.map(({ id }) => `Order ${id} is paid.`);

@@ -9,7 +9,7 @@ import { expect, onTestFinished } from 'vitest';
 const root = join(import.meta.dirname, '../../..');
 
 /** The application in a git repository of its own, with the old release committed. */
-export async function newProject(path = '') {
+export async function createReleaseTestProject(path = '') {
   const repository = mkdtempSync(join(tmpdir(), 'holdfast-releases-'));
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
   const folder = join(repository, path);

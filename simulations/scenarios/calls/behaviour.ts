@@ -1,5 +1,5 @@
 import type { Prng } from 'holdfast/std';
-import { type Plan, pick } from './plan.ts';
+import { type CallsScenarioParameters, pickRandomItem } from './plan.ts';
 
 const kinds = [
   ...(['good', 'good', 'slow', 'failing', 'fast-failing', 'flapping', 'resetting', 'shutting'] as const),
@@ -7,7 +7,7 @@ const kinds = [
 ];
 
 /** How an instance treats requests at the moment. */
-export interface Behaviour {
+export interface SimulatedInstanceBehaviour {
   readonly kind: (typeof kinds)[number];
   /** Response latency. */
   readonly latencyMs: number;
@@ -17,15 +17,24 @@ export interface Behaviour {
   readonly periodMs: number;
 }
 
-export const healthyBehaviour: Behaviour = { kind: 'good', latencyMs: 2, failureShare: 0, periodMs: 1_000 };
+export const healthyBehaviour: SimulatedInstanceBehaviour = {
+  kind: 'good',
+  latencyMs: 2,
+  failureShare: 0,
+  periodMs: 1_000,
+};
 
-export function drawBehaviour(prng: Prng, { regime, names }: Plan, name: string): Behaviour {
+export function randomInstanceBehaviour(
+  prng: Prng,
+  { regime, names }: CallsScenarioParameters,
+  name: string,
+): SimulatedInstanceBehaviour {
   const latencyMs = 2 + prng.below(20);
   if (regime === 'poison') return { ...healthyBehaviour, latencyMs };
   if (regime === 'fast-failing') {
     if (name !== names[0]) return { ...healthyBehaviour, latencyMs: latencyMs + 5 };
     return { ...healthyBehaviour, kind: 'flaky', latencyMs: 0, failureShare: 0.3 + 0.1 * prng.fraction() };
   }
-  const kind = pick(prng, kinds);
+  const kind = pickRandomItem(prng, kinds);
   return { kind, latencyMs, failureShare: prng.fraction(), periodMs: 200 + prng.below(3_000) };
 }

@@ -3,16 +3,16 @@ import type { Host } from 'holdfast/host';
 import type { Prng } from 'holdfast/std';
 import { BreakersCheck } from './checks/breakers.ts';
 import { CallCompletionCheck } from './checks/endings.ts';
-import { EpochsCheck } from './checks/epochs.ts';
+import { StaleAttemptCheck } from './checks/epochs.ts';
 import { InFlightCountCheck } from './checks/places.ts';
-import { QueueCheck } from './checks/queue.ts';
-import { RepeatsCheck } from './checks/repeats.ts';
+import { CallQueueCheck } from './checks/queue.ts';
+import { RetryRulesCheck } from './checks/repeats.ts';
 import { FastFailureTrafficCheck, PoisonRequestCheck, StarvationCheck } from './checks/shares.ts';
-import { type Directory, service } from './directory.ts';
-import { type ExchangeContext, type Request, SimulatedCall } from './exchange.ts';
-import { type Plan, pick } from './plan.ts';
-import type { Rule, Violations } from './rules.ts';
-import { type Check, idOf, watch } from './watch.ts';
+import { type SimulatedInstanceDiscovery, simulatedUpstreamName } from './directory.ts';
+import { type ExchangeContext, SimulatedCall, type SimulatedRequest } from './exchange.ts';
+import { type CallsScenarioParameters, pickRandomItem } from './plan.ts';
+import type { CallInvariantName, InvariantViolations } from './rules.ts';
+import { attachInvariantChecks, endpointInstanceId, type UpstreamInvariantCheck } from './watch.ts';
 
 const keys = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6', 'k7', 'k8'];
 
@@ -22,19 +22,19 @@ const calmGapMs = 250;
 /**
  * One incarnation of the calling program. It calls at random times, and every step of its core is checked.
  */
-export class Caller implements ExchangeContext {
+export class SimulatedCaller implements ExchangeContext {
   readonly host: Host;
-  readonly violations: Violations;
+  readonly violations: InvariantViolations;
   readonly pending = new Set<SimulatedCall>();
   open = 0;
   succeeded = 0;
   /** When the caller was last paused, on its own clock. */
   pausedAtMs = Number.NEGATIVE_INFINITY;
-  readonly #plan: Plan;
+  readonly #plan: CallsScenarioParameters;
   readonly #prng: Prng;
   readonly #upstream: UpstreamDriver;
   readonly #places: InFlightCountCheck;
-  readonly #queue: QueueCheck;
+  readonly #queue: CallQueueCheck;
   readonly #starvation = new StarvationCheck();
   readonly #attraction: FastFailureTrafficCheck;
   readonly #nextNumber: () => number;
@@ -42,10 +42,10 @@ export class Caller implements ExchangeContext {
 
   constructor(options: {
     readonly host: Host;
-    readonly plan: Plan;
+    readonly plan: CallsScenarioParameters;
     readonly prng: Prng;
-    readonly violations: Violations;
-    readonly directory: Directory;
+    readonly violations: InvariantViolations;
+    readonly directory: SimulatedInstanceDiscovery;
     readonly Driver: typeof UpstreamDriver;
     readonly nextNumber: () => number;
   }) {
@@ -56,24 +56,30 @@ export class Caller implements ExchangeContext {
     this.#prng = prng;
     this.#nextNumber = options.nextNumber;
     const { policy, zone } = plan;
-    this.#upstream = new Driver({ service, host, discovery: arriving(directory, host), policy, zone });
+    this.#upstream = new Driver({
+      service: simulatedUpstreamName,
+      host,
+      discovery: arriving(directory, host),
+      policy,
+      zone,
+    });
     this.#places = new InFlightCountCheck(violations, plan.inFlightMax);
-    this.#queue = new QueueCheck(violations, plan.queueLengthMax, () => this.pausedAtMs);
+    this.#queue = new CallQueueCheck(violations, plan.queueLengthMax, () => this.pausedAtMs);
     this.#attraction = new FastFailureTrafficCheck(violations, plan.names[0] ?? '');
-    watch(this.#upstream.core, this.#checks());
+    attachInvariantChecks(this.#upstream.core, this.#checks());
     this.#next();
   }
 
-  #checks(): readonly Check[] {
+  #checks(): readonly UpstreamInvariantCheck[] {
     const { violations } = this;
     const { regime } = this.#plan;
     return [
       this.#places,
       this.#queue,
       this.#starvation,
-      new RepeatsCheck(violations),
+      new RetryRulesCheck(violations),
       new BreakersCheck(violations),
-      new EpochsCheck(violations),
+      new StaleAttemptCheck(violations),
       new CallCompletionCheck(violations, () => this.pausedAtMs),
       ...(regime === 'poison' ? [new PoisonRequestCheck(violations)] : []),
       ...(regime === 'fast-failing' ? [this.#attraction] : []),
@@ -110,13 +116,13 @@ export class Caller implements ExchangeContext {
   }
 
   /** Returns the rule that is not yet satisfied after all faults are healed. */
-  lacking(): readonly [Rule, string] | undefined {
+  lacking(): readonly [CallInvariantName, string] | undefined {
     if (this.succeeded === 0) return ['recovery', 'no call has succeeded since all is well'];
     const { fleet, queued } = this.#upstream.core;
     const ejected = fleet.eligible.find(({ isEjected }) => isEjected);
-    if (ejected !== undefined) return ['recovery', `${idOf(ejected)} is still ejected`];
+    if (ejected !== undefined) return ['recovery', `${endpointInstanceId(ejected)} is still ejected`];
     const [starving] = this.#starvation.starving(fleet.preferred);
-    if (starving !== undefined) return ['starvation', `${idOf(starving)} gets no calls`];
+    if (starving !== undefined) return ['starvation', `${endpointInstanceId(starving)} gets no calls`];
     if (queued + this.#queue.length > 0) return ['recovery', 'a call waits in the queue'];
     const isBusy = fleet.eligible.some(({ inFlight, streams }) => inFlight + streams > 0);
     return isBusy || this.open > 0 ? ['recovery', 'something is always in flight'] : undefined;
@@ -138,7 +144,7 @@ export class Caller implements ExchangeContext {
     const { idempotent, timeoutMs } = options;
     const lasts = options.isStream === true || options.becomesStream === true;
     const isStreamed = lasts || (!this.#isHealed && this.#prng.chance(0.05));
-    const request: Request = { number: this.#nextNumber(), idempotent, isPoison, isStreamed };
+    const request: SimulatedRequest = { number: this.#nextNumber(), idempotent, isPoison, isStreamed };
     const call = new SimulatedCall(this, request, this.host.clock.nowMs() + timeoutMs);
     this.pending.add(call);
     this.#upstream.start(call, options);
@@ -151,7 +157,7 @@ export class Caller implements ExchangeContext {
   }
 
   #plainTerms(): CallOptions {
-    const key = this.#prng.chance(0.3) ? pick(this.#prng, keys) : undefined;
+    const key = this.#prng.chance(0.3) ? pickRandomItem(this.#prng, keys) : undefined;
     return { timeoutMs: 1_000, idempotent: true, key };
   }
 
@@ -172,7 +178,7 @@ export class Caller implements ExchangeContext {
       isStream: lasts && timeoutMs % 3 !== 1,
       becomesStream: lasts && timeoutMs % 3 === 1,
       isCounted: timeoutMs % 3 === 2,
-      key: prng.chance(0.3) ? pick(prng, keys) : undefined,
+      key: prng.chance(0.3) ? pickRandomItem(prng, keys) : undefined,
       attemptTimeoutMs: prng.chance(0.1) ? 30 + prng.below(300) : undefined,
       hedge: prng.chance(0.35),
       signal: prng.chance(0.08) ? this.#signal(1 + prng.below(400)) : undefined,
@@ -187,7 +193,7 @@ export class Caller implements ExchangeContext {
 }
 
 /** Delivers discovery updates as events of the host, so none arrive while it is paused or down. */
-function arriving(directory: Directory, host: Host): Discovery {
+function arriving(directory: SimulatedInstanceDiscovery, host: Host): Discovery {
   return {
     watch: (name, listener) => {
       let isFirst = true;

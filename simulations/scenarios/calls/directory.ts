@@ -1,9 +1,9 @@
 import type { Discovery, DiscoveryView, Instance } from 'holdfast/calls';
 import type { Prng } from 'holdfast/std';
-import { pick } from './plan.ts';
+import { pickRandomItem } from './plan.ts';
 
-export const service = 'a';
-export const port = 80;
+export const simulatedUpstreamName = 'a';
+export const simulatedUpstreamPort = 80;
 
 /** A port without a listener, for an instance that is listed but refuses connections. */
 const deafPort = 81;
@@ -11,7 +11,7 @@ const deafPort = 81;
 /**
  * The registry's list as the caller sees it. Instances join, leave, drain, restart, move and change weight.
  */
-export class Directory implements Discovery {
+export class SimulatedInstanceDiscovery implements Discovery {
   readonly #names: readonly string[];
   readonly #incarnations = new Map<string, number>();
   #listener: ((view: DiscoveryView) => void) | undefined;
@@ -34,7 +34,7 @@ export class Directory implements Discovery {
     for (const id of this.#names) {
       if (prng.chance(0.1)) this.#incarnations.set(id, (this.#incarnations.get(id) ?? 0) + 1);
       if (prng.chance(0.12)) continue;
-      const state = pick(prng, [
+      const state = pickRandomItem(prng, [
         'ready',
         'ready',
         'ready',
@@ -43,7 +43,12 @@ export class Directory implements Discovery {
         'draining',
         'starting',
       ] as const);
-      const instance = this.#instance(id, state, pick(prng, [1, 1, 1, 1, 0.5, 2, 0]), zoneBy(prng));
+      const instance = this.#instance(
+        id,
+        state,
+        pickRandomItem(prng, [1, 1, 1, 1, 0.5, 2, 0]),
+        zoneBy(prng),
+      );
       instances.push(prng.chance(0.1) ? { ...instance, port: deafPort } : instance);
     }
     this.#publish({ status: 'known', instances });
@@ -52,7 +57,7 @@ export class Directory implements Discovery {
   /** Lists all instances permanently. */
   settle(prng: Prng): void {
     const instances = this.#names.map((id) => {
-      return this.#instance(id, 'ready', pick(prng, [1, 1, 1, 0.5, 2]), zoneBy(prng));
+      return this.#instance(id, 'ready', pickRandomItem(prng, [1, 1, 1, 0.5, 2]), zoneBy(prng));
     });
     this.#publish({ status: 'known', instances });
   }
@@ -70,7 +75,7 @@ export class Directory implements Discovery {
 
   #instance(id: string, state: Instance['state'], weight: number, zone: string): Instance {
     const incarnation = `i${this.#incarnations.get(id) ?? 0}`;
-    return { id, incarnation, host: id, port, state, weight, zone };
+    return { id, incarnation, host: id, port: simulatedUpstreamPort, state, weight, zone };
   }
 }
 

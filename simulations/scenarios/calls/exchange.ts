@@ -1,21 +1,21 @@
 import { Exchange, type Sending, type Target, type Verdict } from 'holdfast/calls';
 import type { Host } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
-import type { Violations } from './rules.ts';
+import type { InvariantViolations } from './rules.ts';
 
 /** A request, which is sent as one line. */
-export interface Request {
+export interface SimulatedRequest {
   readonly number: number;
   readonly idempotent: boolean;
   readonly isPoison: boolean;
   readonly isStreamed: boolean;
 }
 
-function formatRequest({ number, idempotent, isPoison, isStreamed }: Request): string {
+function formatRequest({ number, idempotent, isPoison, isStreamed }: SimulatedRequest): string {
   return `${number} ${idempotent ? 'i' : '-'}${isPoison ? 'p' : '-'}${isStreamed ? 's' : '-'}\n`;
 }
 
-export function parseRequest(line: string): Request {
+export function parseRequest(line: string): SimulatedRequest {
   const [number, flags = ''] = line.trim().split(' ');
   const [idempotent, isPoison, isStreamed] = [...flags].map((flag) => flag !== '-');
   return {
@@ -27,14 +27,14 @@ export function parseRequest(line: string): Request {
 }
 
 /** Formats a response: `head` if more follows, then the status and the retry delay. */
-export function formatAnswer(status: number, retryAfterMs = 0): string {
+export function formatSimulatedResponse(status: number, retryAfterMs = 0): string {
   return `${status} ${retryAfterMs}\n`;
 }
 
 /** State shared by a caller's exchanges. */
 export interface ExchangeContext {
   readonly host: Host;
-  readonly violations: Violations;
+  readonly violations: InvariantViolations;
   readonly pending: Set<SimulatedCall>;
   /** Attempts that the transport has open. */
   open: number;
@@ -43,14 +43,14 @@ export interface ExchangeContext {
 
 /** A call that uses one connection per attempt. */
 export class SimulatedCall extends Exchange {
-  readonly request: Request;
+  readonly request: SimulatedRequest;
   readonly deadlineMs: number;
   /** The caller was paused meanwhile, so the exchange could not end in time. */
   paused = false;
   readonly #books: ExchangeContext;
   #ended = false;
 
-  constructor(books: ExchangeContext, request: Request, deadlineMs: number) {
+  constructor(books: ExchangeContext, request: SimulatedRequest, deadlineMs: number) {
     super();
     this.#books = books;
     this.request = request;
@@ -89,7 +89,7 @@ class SimulatedAttempt implements Sending {
   readonly #destroy: () => void;
   #isOpen = true;
 
-  constructor(books: ExchangeContext, request: Request, target: Target) {
+  constructor(books: ExchangeContext, request: SimulatedRequest, target: Target) {
     this.#books = books;
     books.open += 1;
     let opened = false;

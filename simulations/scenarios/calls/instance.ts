@@ -1,15 +1,15 @@
 import type { Connection, ConnectionHandlers, Host } from 'holdfast/host';
 import type { Prng } from 'holdfast/std';
-import type { Behaviour } from './behaviour.ts';
-import { port } from './directory.ts';
-import { formatAnswer, parseRequest, type Request } from './exchange.ts';
+import type { SimulatedInstanceBehaviour } from './behaviour.ts';
+import { simulatedUpstreamPort } from './directory.ts';
+import { formatSimulatedResponse, parseRequest, type SimulatedRequest } from './exchange.ts';
 
 /** The parts of the run that an instance uses. */
 export interface InstanceContext {
   readonly prng: Prng;
   readonly poisonResets: boolean;
-  temperOf(name: string): Behaviour;
-  executed(request: Request): void;
+  temperOf(name: string): SimulatedInstanceBehaviour;
+  executed(request: SimulatedRequest): void;
 }
 
 type Reply = (status: number, retryAfterMs?: number) => void;
@@ -27,7 +27,7 @@ export function runInstance(name: string, host: Host, run: InstanceContext): voi
       closed: () => {},
     };
   };
-  host.network.listen({ host: '0.0.0.0', port }, accept, () => {});
+  host.network.listen({ host: '0.0.0.0', port: simulatedUpstreamPort }, accept, () => {});
 }
 
 function treat(
@@ -35,7 +35,7 @@ function treat(
   host: Host,
   run: InstanceContext,
   connection: Connection,
-  request: Request,
+  request: SimulatedRequest,
 ): void {
   const behaviour = run.temperOf(name);
   const reply: Reply = (status, retryAfterMs) => answer(host, connection, request, status, retryAfterMs);
@@ -53,7 +53,7 @@ function treat(
 }
 
 /** Whether the instance refuses the request without executing it. */
-function isRefused({ kind }: Behaviour, prng: Prng, reply: Reply): boolean {
+function isRefused({ kind }: SimulatedInstanceBehaviour, prng: Prng, reply: Reply): boolean {
   if (kind === 'busy') reply(503);
   else if (kind === 'busy-for-long') reply(503, 100 + prng.below(3_000));
   else if (kind === 'limiting') reply(429);
@@ -61,7 +61,11 @@ function isRefused({ kind }: Behaviour, prng: Prng, reply: Reply): boolean {
   return true;
 }
 
-function fails({ kind, failureShare, periodMs }: Behaviour, host: Host, prng: Prng): boolean {
+function fails(
+  { kind, failureShare, periodMs }: SimulatedInstanceBehaviour,
+  host: Host,
+  prng: Prng,
+): boolean {
   if (kind === 'flaky') return prng.chance(failureShare);
   if (kind === 'flapping') return Math.floor(host.clock.nowMs() / periodMs) % 2 === 0;
   return kind === 'failing' || kind === 'fast-failing';
@@ -71,14 +75,14 @@ function fails({ kind, failureShare, periodMs }: Behaviour, host: Host, prng: Pr
 function answer(
   host: Host,
   connection: Connection,
-  { isStreamed }: Request,
+  { isStreamed }: SimulatedRequest,
   status: number,
   retryAfterMs: number | undefined,
 ): void {
   if (status !== 200 || !isStreamed) {
-    connection.write(Buffer.from(formatAnswer(status, retryAfterMs)));
+    connection.write(Buffer.from(formatSimulatedResponse(status, retryAfterMs)));
     return;
   }
   connection.write(Buffer.from('head\n'));
-  host.clock.setTimer(30, () => connection.write(Buffer.from(formatAnswer(status))));
+  host.clock.setTimer(30, () => connection.write(Buffer.from(formatSimulatedResponse(status))));
 }

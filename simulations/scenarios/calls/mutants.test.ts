@@ -2,10 +2,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadUpstreamDriver } from './load-mutant.ts';
-import { type Mutant, mutants } from './mutants.ts';
-import { rules } from './rules.ts';
+import { type UpstreamCallMutant, upstreamCallMutants } from './mutants.ts';
+import { callInvariants } from './rules.ts';
 
-const [some] = mutants as [Mutant, ...Mutant[]];
+const [some] = upstreamCallMutants as [UpstreamCallMutant, ...UpstreamCallMutant[]];
 
 function leftOver(name: string): readonly string[] {
   const folder = path.resolve(import.meta.dirname, '..', '..', '..', '.holdfast', 'mutants');
@@ -14,8 +14,10 @@ function leftOver(name: string): readonly string[] {
 
 describe('mutants', () => {
   it('mutants cover every rule and have unique names', () => {
-    expect(new Set(mutants.map(({ rule }) => rule))).toEqual(new Set(Object.keys(rules)));
-    expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
+    expect(new Set(upstreamCallMutants.map(({ rule }) => rule))).toEqual(
+      new Set(Object.keys(callInvariants)),
+    );
+    expect(new Set(upstreamCallMutants.map(({ name }) => name)).size).toBe(upstreamCallMutants.length);
   });
 
   it('mutants load from a modified copy that is then deleted', () => {

@@ -1,16 +1,23 @@
 import type { SourceMutant } from '../../load-mutant.ts';
-import type { Rule } from './rules.ts';
+import type { CallInvariantName } from './rules.ts';
 
 /** A mistake planted in the source of calls. Only the rule it names may find it. */
-export interface Mutant extends SourceMutant {
-  readonly rule: Rule;
+export interface UpstreamCallMutant extends SourceMutant {
+  readonly rule: CallInvariantName;
 }
 
-const mutant = (rule: Rule, name: string, bug: string, file: string, from: string, to: string): Mutant => {
+const mutant = (
+  rule: CallInvariantName,
+  name: string,
+  bug: string,
+  file: string,
+  from: string,
+  to: string,
+): UpstreamCallMutant => {
   return { rule, name, bug, file: `core/${file}`, from, to };
 };
 
-export const mutants: readonly Mutant[] = [
+export const upstreamCallMutants: readonly UpstreamCallMutant[] = [
   mutant(
     'budget',
     'budget-ignored',

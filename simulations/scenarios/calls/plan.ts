@@ -5,7 +5,7 @@ import type { Prng } from 'holdfast/std';
 export type FaultMode = 'ordinary' | 'poison' | 'fast-failing';
 
 /** The parameters of a run, drawn at its start. */
-export interface Plan {
+export interface CallsScenarioParameters {
   readonly regime: FaultMode;
   readonly names: readonly string[];
   readonly policy: UpstreamPolicy;
@@ -24,37 +24,37 @@ export interface Plan {
 
 const balances: readonly Balance[] = ['p2c', 'p2c', 'round-robin', 'least-in-flight', 'ring-hash'];
 
-export function drawPlan(prng: Prng, isQuiet: boolean): Plan {
+export function randomCallsParameters(prng: Prng, isQuiet: boolean): CallsScenarioParameters {
   if (!isQuiet) return ordinary(prng);
   return prng.chance(0.5) ? poison(prng) : fastFailing(prng);
 }
 
-function ordinary(prng: Prng): Plan {
+function ordinary(prng: Prng): CallsScenarioParameters {
   const isNarrow = prng.chance(0.5);
   const inFlightMax = isNarrow ? 1 + prng.below(4) : 256;
   const queueLengthMax = isNarrow ? prng.below(9) : 256;
-  const burstMax = pick(prng, [1, 3, 20]);
+  const burstMax = pickRandomItem(prng, [1, 3, 20]);
   return {
     ...{ regime: 'ordinary', names: names(2 + prng.below(4)), inFlightMax, queueLengthMax, burstMax },
-    policy: { balance: pick(prng, balances), inFlightMax, queueLengthMax },
+    policy: { balance: pickRandomItem(prng, balances), inFlightMax, queueLengthMax },
     zone: prng.chance(0.3) ? 'z1' : undefined,
-    gapMsMax: burstMax * pick(prng, [30, 60, 150]),
-    idempotentShare: pick(prng, [0.3, 0.7, 1]),
-    poisonShare: pick(prng, [0, 0.05, 0.3]),
+    gapMsMax: burstMax * pickRandomItem(prng, [30, 60, 150]),
+    idempotentShare: pickRandomItem(prng, [0.3, 0.7, 1]),
+    poisonShare: pickRandomItem(prng, [0, 0.05, 0.3]),
     poisonResets: prng.chance(0.3),
   };
 }
 
-function poison(prng: Prng): Plan {
+function poison(prng: Prng): CallsScenarioParameters {
   return {
     ...ordinary(prng),
-    ...{ regime: 'poison', zone: undefined, burstMax: 2, gapMsMax: pick(prng, [40, 100]) },
-    ...wide(pick(prng, balances)),
-    poisonShare: pick(prng, [0.05, 0.2, 0.5]),
+    ...{ regime: 'poison', zone: undefined, burstMax: 2, gapMsMax: pickRandomItem(prng, [40, 100]) },
+    ...wide(pickRandomItem(prng, balances)),
+    poisonShare: pickRandomItem(prng, [0.05, 0.2, 0.5]),
   };
 }
 
-function fastFailing(prng: Prng): Plan {
+function fastFailing(prng: Prng): CallsScenarioParameters {
   return {
     ...ordinary(prng),
     ...{ regime: 'fast-failing', names: names(3 + prng.below(3)), zone: undefined },
@@ -63,12 +63,14 @@ function fastFailing(prng: Prng): Plan {
   };
 }
 
-function wide(balance: Balance): Pick<Plan, 'policy' | 'inFlightMax' | 'queueLengthMax'> {
+function wide(
+  balance: Balance,
+): Pick<CallsScenarioParameters, 'policy' | 'inFlightMax' | 'queueLengthMax'> {
   return { policy: { balance }, inFlightMax: 256, queueLengthMax: 256 };
 }
 
 const names = (count: number): readonly string[] => ['a1', 'a2', 'a3', 'a4', 'a5'].slice(0, count);
 
-export function pick<T>(prng: Prng, among: readonly T[]): T {
+export function pickRandomItem<T>(prng: Prng, among: readonly T[]): T {
   return among[prng.below(among.length)] as T;
 }

@@ -1,5 +1,5 @@
 /** The invariants of calls, by the name that a failing run reports. */
-export const rules = {
+export const callInvariants = {
   budget: 'retries stay within the budget, those of what was never sent aside',
   repeats: 'nothing is sent again that must not be, nor too often, nor twice to one instance',
   probe: 'one probe at a time an instance, when it is due, and always settled',
@@ -14,19 +14,19 @@ export const rules = {
   recovery: 'when faults end calls succeed, and everybody is back',
 } as const;
 
-export type Rule = keyof typeof rules;
+export type CallInvariantName = keyof typeof callInvariants;
 
 /** Where broken rules are reported. The first one counts. */
-export class Violations {
+export class InvariantViolations {
   problem: string | undefined;
-  readonly #only: Rule | undefined;
+  readonly #only: CallInvariantName | undefined;
 
   /** With `only`, other rules are ignored, so that a planted bug proves that this rule detects it. */
-  constructor(only: Rule | undefined) {
+  constructor(only: CallInvariantName | undefined) {
     this.#only = only;
   }
 
-  broken(rule: Rule, what: string): void {
+  broken(rule: CallInvariantName, what: string): void {
     if (this.#only === undefined || this.#only === rule) this.problem ??= `${rule}: ${what}`;
   }
 }

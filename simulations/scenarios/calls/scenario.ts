@@ -1,15 +1,15 @@
 import { UpstreamDriver } from 'holdfast/calls';
 import { calm, type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { type Behaviour, drawBehaviour, healthyBehaviour } from './behaviour.ts';
-import { Caller } from './caller.ts';
-import { Directory } from './directory.ts';
-import type { Request } from './exchange.ts';
+import { healthyBehaviour, randomInstanceBehaviour, type SimulatedInstanceBehaviour } from './behaviour.ts';
+import { SimulatedCaller } from './caller.ts';
+import { SimulatedInstanceDiscovery } from './directory.ts';
+import type { SimulatedRequest } from './exchange.ts';
 import { type InstanceContext, runInstance } from './instance.ts';
 import { loadUpstreamDriver } from './load-mutant.ts';
-import type { Mutant } from './mutants.ts';
-import { drawPlan, type Plan } from './plan.ts';
-import { Violations } from './rules.ts';
+import type { UpstreamCallMutant } from './mutants.ts';
+import { type CallsScenarioParameters, randomCallsParameters } from './plan.ts';
+import { InvariantViolations } from './rules.ts';
 
 /**
  * One caller and two to five instances of a service over a lossy network: instances are slow, busy, broken,
@@ -20,7 +20,7 @@ import { Violations } from './rules.ts';
  * `rules` lists the invariants, which are checked at every step of the core, and at the end when all faults
  * are healed.
  */
-export function callsScenario(mutant?: Mutant): Scenario {
+export function callsScenario(mutant?: UpstreamCallMutant): Scenario {
   let Driver: typeof UpstreamDriver | undefined = mutant === undefined ? UpstreamDriver : undefined;
   return {
     name: mutant === undefined ? 'calls' : `calls-${mutant.name}`,
@@ -32,7 +32,8 @@ export function callsScenario(mutant?: Mutant): Scenario {
     },
     safetyMs: 14_000,
     convergenceMs: 120_000,
-    run: (simulation) => new CallsSubject(simulation, must(Driver, 'driver'), new Violations(mutant?.rule)),
+    run: (simulation) =>
+      new CallsSubject(simulation, must(Driver, 'driver'), new InvariantViolations(mutant?.rule)),
   };
 }
 
@@ -47,22 +48,22 @@ const faultKinds = [
 class CallsSubject implements Subject, InstanceContext {
   readonly prng: Simulation['prng'];
   readonly #simulation: Simulation;
-  readonly #violations: Violations;
-  readonly #plan: Plan;
-  readonly #directory: Directory;
-  readonly #behaviours = new Map<string, Behaviour>();
+  readonly #violations: InvariantViolations;
+  readonly #plan: CallsScenarioParameters;
+  readonly #directory: SimulatedInstanceDiscovery;
+  readonly #behaviours = new Map<string, SimulatedInstanceBehaviour>();
   /** The number of times that each call was executed. */
   readonly #executions = new Map<number, number>();
-  #caller: Caller | undefined;
+  #caller: SimulatedCaller | undefined;
   #calls = 0;
   #isHealed = false;
 
-  constructor(simulation: Simulation, Driver: typeof UpstreamDriver, violations: Violations) {
+  constructor(simulation: Simulation, Driver: typeof UpstreamDriver, violations: InvariantViolations) {
     this.prng = simulation.prng;
     this.#simulation = simulation;
     this.#violations = violations;
-    this.#plan = drawPlan(simulation.prng, simulation.profile === quiet);
-    this.#directory = new Directory(this.#plan.names);
+    this.#plan = randomCallsParameters(simulation.prng, simulation.profile === quiet);
+    this.#directory = new SimulatedInstanceDiscovery(this.#plan.names);
     for (const name of this.#plan.names) {
       this.#changeBehaviour(name);
       simulation.host(name).boot((host) => runInstance(name, host, this));
@@ -71,7 +72,7 @@ class CallsSubject implements Subject, InstanceContext {
       const { prng } = this;
       const nextNumber = (): number => ++this.#calls;
       const directory = this.#directory;
-      this.#caller = new Caller({
+      this.#caller = new SimulatedCaller({
         host,
         plan: this.#plan,
         prng,
@@ -90,11 +91,11 @@ class CallsSubject implements Subject, InstanceContext {
     return this.#plan.poisonResets;
   }
 
-  temperOf(name: string): Behaviour {
+  temperOf(name: string): SimulatedInstanceBehaviour {
     return this.#behaviours.get(name) ?? healthyBehaviour;
   }
 
-  executed({ number, idempotent }: Request): void {
+  executed({ number, idempotent }: SimulatedRequest): void {
     const times = (this.#executions.get(number) ?? 0) + 1;
     this.#executions.set(number, times);
     if (times === 1 || idempotent) return;
@@ -121,7 +122,7 @@ class CallsSubject implements Subject, InstanceContext {
 
   #changeBehaviour(name: string): void {
     if (this.#isHealed) return;
-    this.#behaviours.set(name, drawBehaviour(this.prng, this.#plan, name));
+    this.#behaviours.set(name, randomInstanceBehaviour(this.prng, this.#plan, name));
     if (this.#plan.regime !== 'ordinary') return;
     this.#simulation.after(500 + this.prng.below(8_000), () => this.#changeBehaviour(name));
   }

@@ -1,17 +1,17 @@
 import type { Outcome, UpstreamDriver } from 'holdfast/calls';
 
-export type Core = UpstreamDriver['core'];
-export type Endpoint = Core['fleet']['eligible'][number];
-export type CoreEvent = Parameters<Core['step']>[0];
-export type CoreEffect = ReturnType<Core['step']>[number];
-export type Attempt = Extract<CoreEffect, { type: 'send' }>['attempt'];
-export type CoreCall = Attempt['call'];
+export type UpstreamStateMachine = UpstreamDriver['core'];
+export type ObservedUpstreamEndpoint = UpstreamStateMachine['fleet']['eligible'][number];
+export type UpstreamInputEvent = Parameters<UpstreamStateMachine['step']>[0];
+export type UpstreamOutputEffect = ReturnType<UpstreamStateMachine['step']>[number];
+export type ObservedCallAttempt = Extract<UpstreamOutputEffect, { type: 'send' }>['attempt'];
+export type ObservedUpstreamCall = ObservedCallAttempt['call'];
 
 /** The state of an instance before a step. */
 export interface InstanceSnapshot {
   readonly isEligible: boolean;
   readonly isGone: boolean;
-  readonly state: Endpoint['breaker']['state'];
+  readonly state: ObservedUpstreamEndpoint['breaker']['state'];
   readonly epoch: number;
   readonly isProbing: boolean;
   readonly probeAtMs: number;
@@ -23,33 +23,39 @@ export interface InstanceSnapshot {
 }
 
 /** One step of a core: its event, its effects and the previous state. */
-export interface Step {
-  readonly core: Core;
-  readonly event: CoreEvent;
-  readonly effects: readonly CoreEffect[];
+export interface UpstreamTransition {
+  readonly core: UpstreamStateMachine;
+  readonly event: UpstreamInputEvent;
+  readonly effects: readonly UpstreamOutputEffect[];
   readonly nowMs: number;
-  readonly before: ReadonlyMap<Endpoint, InstanceSnapshot>;
+  readonly before: ReadonlyMap<ObservedUpstreamEndpoint, InstanceSnapshot>;
   /** The retries charged to the budget in this step. */
   readonly spent: number;
   /** The attempts that ended in this step. An abandoned attempt has no outcome. */
-  readonly ended: readonly { readonly attempt: Attempt; readonly outcome: Outcome | undefined }[];
+  readonly ended: readonly {
+    readonly attempt: ObservedCallAttempt;
+    readonly outcome: Outcome | undefined;
+  }[];
   /** The attempts in flight after the step, according to events and effects. */
-  readonly inFlight: ReadonlySet<Attempt>;
+  readonly inFlight: ReadonlySet<ObservedCallAttempt>;
 }
 
-export interface Check {
-  stepped(step: Step): void;
+export interface UpstreamInvariantCheck {
+  stepped(step: UpstreamTransition): void;
 }
 
 /** Passes every later step of a core to the checks. */
-export function watch(core: Core, checks: readonly Check[]): void {
+export function attachInvariantChecks(
+  core: UpstreamStateMachine,
+  checks: readonly UpstreamInvariantCheck[],
+): void {
   const inner = core.step.bind(core);
-  const inFlight = new Set<Attempt>();
+  const inFlight = new Set<ObservedCallAttempt>();
   core.step = (event) => {
     const before = standings(core, event);
     const budget = core.budget.left(event.nowMs);
     const effects = inner(event);
-    const ended: { attempt: Attempt; outcome: Outcome | undefined }[] = [];
+    const ended: { attempt: ObservedCallAttempt; outcome: Outcome | undefined }[] = [];
     if (event.type === 'outcome' && inFlight.delete(event.attempt)) ended.push(event);
     for (const effect of effects) {
       if (effect.type === 'send') inFlight.add(effect.attempt);
@@ -58,16 +64,19 @@ export function watch(core: Core, checks: readonly Check[]): void {
     }
     const { nowMs } = event;
     const spent = budget - core.budget.left(nowMs);
-    const step: Step = { core, event, effects, nowMs, before, spent, ended, inFlight };
+    const step: UpstreamTransition = { core, event, effects, nowMs, before, spent, ended, inFlight };
     for (const check of checks) check.stepped(step);
     return effects;
   };
 }
 
-function standings(core: Core, event: CoreEvent): Map<Endpoint, InstanceSnapshot> {
-  const before = new Map<Endpoint, InstanceSnapshot>();
+function standings(
+  core: UpstreamStateMachine,
+  event: UpstreamInputEvent,
+): Map<ObservedUpstreamEndpoint, InstanceSnapshot> {
+  const before = new Map<ObservedUpstreamEndpoint, InstanceSnapshot>();
   const { eligible, endpoints } = core.fleet;
-  const add = (endpoint: Endpoint | undefined): void => {
+  const add = (endpoint: ObservedUpstreamEndpoint | undefined): void => {
     if (endpoint === undefined || before.has(endpoint)) return;
     before.set(endpoint, standing(endpoint, eligible.includes(endpoint), event.nowMs));
   };
@@ -81,7 +90,11 @@ function standings(core: Core, event: CoreEvent): Map<Endpoint, InstanceSnapshot
   return before;
 }
 
-function standing(endpoint: Endpoint, isEligible: boolean, nowMs: number): InstanceSnapshot {
+function standing(
+  endpoint: ObservedUpstreamEndpoint,
+  isEligible: boolean,
+  nowMs: number,
+): InstanceSnapshot {
   const { breaker, recent, isGone, avoidUntilMs, latency } = endpoint;
   const { state, epoch, isProbing, probeAtMs } = breaker;
   const { good, bad, badInARow } = recent;
@@ -93,6 +106,6 @@ function standing(endpoint: Endpoint, isEligible: boolean, nowMs: number): Insta
   };
 }
 
-export function idOf(endpoint: Endpoint): string {
+export function endpointInstanceId(endpoint: ObservedUpstreamEndpoint): string {
   return endpoint.instance.id;
 }

@@ -1,7 +1,7 @@
 import type { StoreResult } from 'holdfast/causal-store';
 import type { CausalHistory, CausalSession } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
-import type { QuarantinedEntry, RecoveredContents } from './durability-check.ts';
+import type { QuarantinedEntry, QuarantineFileContents } from './durability-check.ts';
 import type { SimulatedReplica } from './replica.ts';
 
 /** Longer than it takes to exchange everything after a partition, and to retry writes to a full disk. */
@@ -13,7 +13,7 @@ const patienceMs = 3_000;
 const patienceOfSmallMs = 15_000;
 const againMs = 100;
 
-export interface AftermathOptions {
+export interface ConvergenceCheckOptions {
   readonly simulation: Simulation;
   readonly replicas: readonly SimulatedReplica[];
   readonly history: CausalHistory;
@@ -31,14 +31,14 @@ type Success = Extract<StoreResult, { readonly token: string }>;
  * a file. Then each replica takes a write that all disks confirm, and every other replica must have it at
  * once. Finally the write is deleted everywhere.
  */
-export class ConvergenceCheck implements RecoveredContents {
-  readonly #options: AftermathOptions;
+export class ConvergenceCheck implements QuarantineFileContents {
+  readonly #options: ConvergenceCheckOptions;
   #phase: 'new' | 'quiet' | 'ready' | 'asking' | 'over' = 'new';
   #token = '';
   setAside: readonly QuarantinedEntry[] = [];
   isIllegible = false;
 
-  constructor(options: AftermathOptions) {
+  constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
   }
 

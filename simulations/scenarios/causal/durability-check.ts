@@ -2,7 +2,7 @@ import { compareVersions, decodeToken, type State, versionOf, type Write } from 
 import type { SimulatedReplica } from './replica.ts';
 
 /** A write that was acknowledged to a client. */
-export interface Acknowledged {
+export interface AcknowledgedWrite {
   readonly token: string;
   readonly by: SimulatedReplica;
   /** The minimum number of disks that confirmed it. */
@@ -19,7 +19,7 @@ export interface QuarantinedEntry {
 }
 
 /** The contents of all replicas' quarantine files. */
-export interface RecoveredContents {
+export interface QuarantineFileContents {
   readonly setAside: readonly QuarantinedEntry[];
   /** Whether some of the contents are corrupt. */
   readonly isIllegible: boolean;
@@ -35,18 +35,18 @@ type Version = ReturnType<typeof versionOf>;
 export class DurabilityCheck {
   /** Every write that some replica has applied, by its dot. */
   readonly #writes = new Map<string, Write>();
-  readonly #acknowledged: Acknowledged[] = [];
+  readonly #acknowledged: AcknowledgedWrite[] = [];
 
   applied(write: Write): void {
     this.#writes.set(nameOf(write), write);
   }
 
-  made(acknowledged: Acknowledged): void {
+  made(acknowledged: AcknowledgedWrite): void {
     this.#acknowledged.push(acknowledged);
   }
 
   /** Returns the guarantee, if any, that the replicas' final state violates. */
-  broken(state: State | undefined, kept: RecoveredContents): string | undefined {
+  broken(state: State | undefined, kept: QuarantineFileContents): string | undefined {
     const later = new Later(this.#writes.values(), kept);
     for (const { token, by, copies, atMs } of this.#acknowledged) {
       if (copies < 2 && by.mayHaveLost(atMs)) continue;
@@ -81,7 +81,7 @@ class Later {
 
   readonly #isIllegible: boolean;
 
-  constructor(writes: Iterable<Write>, { setAside, isIllegible }: RecoveredContents) {
+  constructor(writes: Iterable<Write>, { setAside, isIllegible }: QuarantineFileContents) {
     this.#isIllegible = isIllegible;
     for (const write of writes) {
       if (write.value === undefined) add(this.#deletes, write.key, versionOf(write));

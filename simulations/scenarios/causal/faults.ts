@@ -5,7 +5,7 @@ import type { Prng } from 'holdfast/std';
  * Half of the runs get a random half of all faults. The others repeat one fault, without those that would
  * mask it: power cuts during heavy writing, disks restored from old copies, or partitions.
  */
-export function drawFaults(prng: Prng): FaultProfile {
+export function randomCausalStoreFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { downHostsMax: prng.chance(0.3) ? 9 : 1 });
   const die = prng.below(6);
   if (die === 0) return powerCuts(all, prng);

@@ -3,7 +3,7 @@ import type { Disk } from 'holdfast/host';
 const bytesMax = 1024 * 1024;
 
 /** Reads the files of a folder whose names have this prefix, skipping unreadable ones. */
-export function filesIn(
+export function readFilesWithPrefix(
   disk: Disk,
   folder: string,
   prefix: string,

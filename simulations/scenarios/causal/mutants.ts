@@ -2,7 +2,7 @@ import type { openCausalStore } from 'holdfast/causal-store';
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 
 /** The scenario's checks, each identified by its failure message. */
-export const findings = {
+export const causalCheckFailureTexts = {
   'unique dots': ', and was ',
   'gapless streams': ' behind ',
   'causal closure': ', which it needs',
@@ -27,8 +27,8 @@ export const findings = {
  * Accepting a response to an earlier request and skipping the delay after a partition do not affect safety
  * (`store.test.ts`).
  */
-export interface Mutant extends SourceMutant {
-  readonly foundBy: keyof typeof findings;
+export interface CausalStoreMutant extends SourceMutant {
+  readonly foundBy: keyof typeof causalCheckFailureTexts;
 }
 
 const causalStore = {
@@ -36,7 +36,7 @@ const causalStore = {
   entry: 'driver/open.ts',
 } as const;
 
-export function loadOpenCausalStore(mutant: Mutant): typeof openCausalStore {
+export function loadOpenCausalStore(mutant: CausalStoreMutant): typeof openCausalStore {
   return (loadMutant(causalStore, mutant) as { openCausalStore: typeof openCausalStore }).openCausalStore;
 }
 
@@ -53,7 +53,7 @@ const plainMinimum = `
     state.claims.restore(least);
     const { log } = ledger.intake;`;
 
-export const mutants: readonly Mutant[] = [
+export const causalStoreMutants: readonly CausalStoreMutant[] = [
   {
     name: 'plain-minimum',
     bug: 'tombstones are collected by the minimum of the vectors that peers pull with',

@@ -2,7 +2,7 @@ import type { CausalStoreOptions } from 'holdfast/causal-store';
 import type { Prng } from 'holdfast/std';
 
 /** The parameters of one run. */
-export interface Plan {
+export interface CausalScenarioParameters {
   readonly replicas: readonly string[];
   readonly sessions: number;
   readonly keys: readonly string[];
@@ -23,7 +23,7 @@ export interface Plan {
   readonly buffers: CausalStoreOptions['buffers'];
 }
 
-export function drawPlan(prng: Prng): Plan {
+export function randomCausalParameters(prng: Prng): CausalScenarioParameters {
   const size = 3 + prng.below(prng.chance(0.25) ? 7 : 3);
   const keys = 1 + prng.below(prng.chance(0.5) ? 2 : 8);
   return {
@@ -41,7 +41,7 @@ export function drawPlan(prng: Prng): Plan {
   };
 }
 
-function drawBuffers(prng: Prng): Plan['buffers'] {
+function drawBuffers(prng: Prng): CausalScenarioParameters['buffers'] {
   const most = prng.chance(0.5) ? 4 : 40;
   return {
     logRecordsMax: 1 + prng.below(most),

@@ -8,9 +8,9 @@ import {
 import type { ReplicaState, ReplicasChecker } from 'holdfast/checkers';
 import type { Host } from 'holdfast/host';
 import { type SimulatedHost, type Simulation, TraceHash } from 'holdfast/simulator';
-import { emptyFolder, filesIn } from './files.ts';
+import { emptyFolder, readFilesWithPrefix } from './files.ts';
 
-export const port = 8090;
+export const causalReplicaPort = 8090;
 
 const folder = '/data';
 
@@ -49,7 +49,7 @@ export class SimulatedReplica {
   }
 
   get address(): string {
-    return `${this.name}:${port}`;
+    return `${this.name}:${causalReplicaPort}`;
   }
 
   /** Undefined while the replica is down or still replaying its journal. */
@@ -82,7 +82,7 @@ export class SimulatedReplica {
 
   /** Reads all quarantine files. */
   readQuarantine(done: (texts: readonly string[]) => void): void {
-    filesIn(this.#options.machine.disk, folder, 'quarantine-', done);
+    readFilesWithPrefix(this.#options.machine.disk, folder, 'quarantine-', done);
   }
 
   /** Whether a quarantine file on this disk may be corrupt. */
@@ -164,7 +164,7 @@ export class SimulatedReplica {
 
 function listen(host: Host, store: CausalStore): void {
   host.network.listen(
-    { host: '0.0.0.0', port },
+    { host: '0.0.0.0', port: causalReplicaPort },
     (connection) => store.accept(connection),
     (outcome) => {
       if (!outcome.ok) host.clock.setTimer(retryMs, () => listen(host, store));

@@ -4,11 +4,11 @@ import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { ConvergenceCheck } from './convergence-check.ts';
 import { DurabilityCheck } from './durability-check.ts';
-import { drawFaults } from './faults.ts';
-import { loadOpenCausalStore, type Mutant } from './mutants.ts';
-import { drawPlan, type Plan } from './plan.ts';
-import { port, SimulatedReplica } from './replica.ts';
-import { Session } from './session.ts';
+import { randomCausalStoreFaults } from './faults.ts';
+import { type CausalStoreMutant, loadOpenCausalStore } from './mutants.ts';
+import { type CausalScenarioParameters, randomCausalParameters } from './plan.ts';
+import { causalReplicaPort, SimulatedReplica } from './replica.ts';
+import { CausalClientSession } from './session.ts';
 
 /** States are compared at this interval of events. Applied records are checked at every event. */
 const lookEvery = 200;
@@ -20,7 +20,7 @@ const lookEvery = 200;
  * causally consistent, no acknowledged write may be missing, and after all faults are healed the replicas
  * must all respond and converge, with no tombstones left.
  */
-export function causalScenario(mutant?: Mutant): Scenario {
+export function causalScenario(mutant?: CausalStoreMutant): Scenario {
   let open = mutant === undefined ? openCausalStore : undefined;
   return {
     name: mutant === undefined ? 'causal' : `causal-${mutant.name}`,
@@ -28,7 +28,7 @@ export function causalScenario(mutant?: Mutant): Scenario {
     faults: (prng) => {
       // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
       open ??= mutant === undefined ? openCausalStore : loadOpenCausalStore(mutant);
-      return drawFaults(prng);
+      return randomCausalStoreFaults(prng);
     },
     safetyMs: 15_000,
     convergenceMs: 90_000,
@@ -38,11 +38,11 @@ export function causalScenario(mutant?: Mutant): Scenario {
 
 class CausalSubject implements Subject {
   readonly #simulation: Simulation;
-  readonly #plan: Plan;
+  readonly #plan: CausalScenarioParameters;
   readonly #checker = new ReplicasChecker();
   readonly #history = new CausalHistory();
   readonly #replicas: readonly SimulatedReplica[];
-  readonly #sessions: readonly Session[];
+  readonly #sessions: readonly CausalClientSession[];
   readonly #promises = new DurabilityCheck();
   readonly #convergence: ConvergenceCheck;
   readonly #removed = new Set<SimulatedReplica>();
@@ -54,8 +54,8 @@ class CausalSubject implements Subject {
 
   constructor(simulation: Simulation, open: typeof openCausalStore) {
     this.#simulation = simulation;
-    this.#plan = drawPlan(simulation.prng);
-    const list = this.#plan.replicas.map((name) => `${name}:${port}`);
+    this.#plan = randomCausalParameters(simulation.prng);
+    const list = this.#plan.replicas.map((name) => `${name}:${causalReplicaPort}`);
     const { buffers } = this.#plan;
     const onWrite = (write: Write): void => this.#promises.applied(write);
     const shared = { simulation, list, checker: this.#checker, open, buffers, onWrite };
@@ -65,7 +65,7 @@ class CausalSubject implements Subject {
     this.#sessions = Array.from(
       { length: this.#plan.sessions },
       (_, index) =>
-        new Session(`c${index + 1}`, {
+        new CausalClientSession(`c${index + 1}`, {
           simulation,
           plan: this.#plan,
           replicas: this.#replicas,

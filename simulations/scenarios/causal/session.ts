@@ -2,8 +2,8 @@ import type { StoreResult } from 'holdfast/causal-store';
 import type { CausalHistory } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
 import { AvailabilityCheck } from './availability-check.ts';
-import type { Acknowledged } from './durability-check.ts';
-import type { Plan } from './plan.ts';
+import type { AcknowledgedWrite } from './durability-check.ts';
+import type { CausalScenarioParameters } from './plan.ts';
 import type { SimulatedReplica } from './replica.ts';
 
 /** A client abandons a request after this long without a response. */
@@ -12,12 +12,12 @@ const patienceMs = 2_000;
 /** After this many consecutive refusals a client starts a new session with an empty token. */
 const refusalsMax = 40;
 
-export interface SessionOptions {
+export interface CausalClientSessionOptions {
   readonly simulation: Simulation;
-  readonly plan: Plan;
+  readonly plan: CausalScenarioParameters;
   readonly replicas: readonly SimulatedReplica[];
   readonly history: CausalHistory;
-  readonly onAcknowledged: (write: Acknowledged) => void;
+  readonly onAcknowledged: (write: AcknowledgedWrite) => void;
   /** Called when a healthy replica violates availability. */
   readonly onBreach: (what: string) => void;
   /** Called with each token a client gets, and the one it had. */
@@ -38,8 +38,8 @@ interface PendingRequest {
 }
 
 /** A sequential client that moves between replicas and carries its token along. */
-export class Session {
-  readonly #options: SessionOptions;
+export class CausalClientSession {
+  readonly #options: CausalClientSessionOptions;
   readonly #label: string;
   #generation = 0;
   #token = '';
@@ -48,7 +48,7 @@ export class Session {
   #isOver = false;
   #giveUp = (): void => {};
 
-  constructor(label: string, options: SessionOptions) {
+  constructor(label: string, options: CausalClientSessionOptions) {
     this.#label = label;
     this.#options = options;
     this.#replica = this.#draw();

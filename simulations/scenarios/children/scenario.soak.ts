@@ -2,8 +2,8 @@ import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { simulate } from 'holdfast/simulate';
 import * as library from 'holdfast/transactions';
 import { expect, inject, it } from 'vitest';
-import { libraryWith } from '../transactions/mutants.ts';
-import { childrenScenario } from './scenario.ts';
+import { loadMutatedTransactions } from '../transactions/mutants.ts';
+import { childSagasScenario } from './scenario.ts';
 
 const seeds = inject('isFull') ? 3_000 : 200;
 
@@ -42,11 +42,14 @@ it.each([
   ['SQLite', { seeds }],
   ['PostgreSQL', { seeds: seeds / 20, postgres: postgresUrl }],
 ])('nested sagas are atomic under faults on %s', async (_, options) => {
-  const { faults } = await simulate({ ...childrenScenario(library), ...options });
+  const { faults } = await simulate({ ...childSagasScenario(library), ...options });
   expect(faults.crash).toBeGreaterThan(0);
 });
 
 it.each(mutants)('finds the planted bug: $bug', async (mutant) => {
-  const run = simulate({ ...childrenScenario(libraryWith({ name: 'children', ...mutant })), seeds: 300 });
+  const run = simulate({
+    ...childSagasScenario(loadMutatedTransactions({ name: 'children', ...mutant })),
+    seeds: 300,
+  });
   await expect(run).rejects.toMatchObject({ cause: { message: expect.stringMatching(mutant.foundBy) } });
 });

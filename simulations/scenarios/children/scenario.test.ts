@@ -1,8 +1,8 @@
 import { simulate } from 'holdfast/simulate';
 import * as library from 'holdfast/transactions';
 import { expect, it } from 'vitest';
-import { childrenScenario } from './scenario.ts';
+import { childSagasScenario } from './scenario.ts';
 
 it('nested sagas are atomic under the faults of a few seeds', async () => {
-  expect(await simulate({ ...childrenScenario(library), seeds: 8 })).toMatchObject({ seeds: 8 });
+  expect(await simulate({ ...childSagasScenario(library), seeds: 8 })).toMatchObject({ seeds: 8 });
 });

@@ -99,7 +99,7 @@ function checkSaga(order: Order, state: string, effects: readonly Effect[]): voi
   }
 }
 
-export function childrenScenario(library: TransactionsLibrary): SimulateOptions<void> {
+export function childSagasScenario(library: TransactionsLibrary): SimulateOptions<void> {
   const refusable = [
     'close root',
     'leave 0',

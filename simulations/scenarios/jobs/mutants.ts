@@ -1,12 +1,12 @@
 import { loadMutant, type SourceChange, type SourceMutant } from '../../load-mutant.ts';
 import type { JobsLibrary } from './scenario.ts';
 
-export interface Mutant extends SourceMutant {
+export interface JobsMutant extends SourceMutant {
   /** The pattern that the failure must match. */
   readonly foundBy: RegExp;
 }
 
-export const mutants: readonly Mutant[] = [
+export const jobsMutants: readonly JobsMutant[] = [
   {
     name: 'no-fencing',
     bug: 'a handle commits although its job is gone',
@@ -65,5 +65,5 @@ const besides = [
   ...eager('open.ts', './schedules.ts', 'scheduling'),
 ];
 
-export const libraryWith = (mutant: Mutant): JobsLibrary =>
+export const loadMutatedJobsLibrary = (mutant: JobsMutant): JobsLibrary =>
   loadMutant({ folder: 'application/jobs', entry: 'index.ts' }, { ...mutant, besides }) as JobsLibrary;

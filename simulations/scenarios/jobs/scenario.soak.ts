@@ -4,14 +4,14 @@ import * as library from 'holdfast/jobs';
 import { simulate } from 'holdfast/simulate';
 import { expect, inject, it } from 'vitest';
 import { z } from 'zod';
-import { libraryWith, mutants } from './mutants.ts';
+import { jobsMutants, loadMutatedJobsLibrary } from './mutants.ts';
 import { jobsScenario } from './scenario.ts';
 
 const seeds = inject('isFull') ? 1_000 : 300;
 const firstSeeds = inject('isFull') ? [1, 1_001, 2_001, 3_001, 4_001] : [1];
 
-it.each(mutants)('finds the planted bug: $bug', async (mutant) => {
-  const run = simulate({ ...jobsScenario(libraryWith(mutant)), seeds: 500, settleMs: 40_000 });
+it.each(jobsMutants)('finds the planted bug: $bug', async (mutant) => {
+  const run = simulate({ ...jobsScenario(loadMutatedJobsLibrary(mutant)), seeds: 500, settleMs: 40_000 });
   await expect(run).rejects.toMatchObject({ cause: { message: expect.stringMatching(mutant.foundBy) } });
 });
 

@@ -1,10 +1,10 @@
-import type { SimulatedLog } from './replica.ts';
+import type { SimulatedRaftReplica } from './replica.ts';
 
 /**
  * Checks Raft's guarantees (figure 3) while replicas run. Every applied entry is recorded by index. It is
  * committed, so all other replicas must apply the same one, and every new leader must have it.
  */
-export class LogChecks {
+export class RaftInvariantChecks {
   readonly #leaders = new Map<number, number>();
   readonly #committed: { readonly term: number; readonly text: string }[] = [];
   problem: string | undefined;
@@ -32,7 +32,7 @@ export class LogChecks {
   }
 
   /** Checks Leader Completeness for the leader with the latest term. */
-  looksAtLeaders(replicas: readonly SimulatedLog[]): void {
+  looksAtLeaders(replicas: readonly SimulatedRaftReplica[]): void {
     for (const { log, id } of replicas) {
       if (log === undefined || log.replica.role !== 'leader') continue;
       const { state } = log.replica;
@@ -48,7 +48,7 @@ export class LogChecks {
   }
 
   /** Checks Log Matching: logs with the same term at an index are identical up to it. */
-  looksAtPairs(replicas: readonly SimulatedLog[]): void {
+  looksAtPairs(replicas: readonly SimulatedRaftReplica[]): void {
     const logs = replicas.flatMap(({ log, id }) =>
       log === undefined ? [] : [{ id, log: log.replica.state.log }],
     );

@@ -2,31 +2,31 @@ import type { ReplicatedLog } from 'holdfast/replicated-log';
 import type { Simulation } from 'holdfast/simulator';
 import type { ListHistory } from './history.ts';
 import { decodeListPosition } from './machine.ts';
-import type { Plan } from './plan.ts';
-import type { SimulatedLog } from './replica.ts';
+import type { RaftScenarioParameters } from './plan.ts';
+import type { SimulatedRaftReplica } from './replica.ts';
 
 /** A client abandons an operation after this long. Its outcome is then unknown. */
 const patienceMs = 20_000;
 /** A request without a response is repeated after this long, perhaps to another replica. */
 const repeatMs = 1_000;
 
-export interface ClientOptions {
+export interface ReplicatedListClientOptions {
   readonly simulation: Simulation;
-  readonly plan: Plan;
-  readonly replicas: readonly SimulatedLog[];
+  readonly plan: RaftScenarioParameters;
+  readonly replicas: readonly SimulatedRaftReplica[];
   readonly history: ListHistory;
 }
 
 /** Appends texts to the list or reads its length, one operation at a time, at the presumed leader. */
-export class ListClient {
+export class ReplicatedListClient {
   readonly #name: string;
-  readonly #options: ClientOptions;
-  #at: SimulatedLog;
+  readonly #options: ReplicatedListClientOptions;
+  #at: SimulatedRaftReplica;
   #count = 0;
   #isOver = false;
   #giveUp = (): void => {};
 
-  constructor(name: string, options: ClientOptions) {
+  constructor(name: string, options: ReplicatedListClientOptions) {
     this.#name = name;
     this.#options = options;
     this.#at = this.#draw();
@@ -42,9 +42,9 @@ export class ListClient {
     this.#giveUp();
   }
 
-  #draw(): SimulatedLog {
+  #draw(): SimulatedRaftReplica {
     const { replicas, simulation } = this.#options;
-    return replicas[simulation.prng.below(replicas.length)] as SimulatedLog;
+    return replicas[simulation.prng.below(replicas.length)] as SimulatedRaftReplica;
   }
 
   #later(): void {

@@ -5,7 +5,7 @@ import type { Prng } from 'holdfast/std';
  * Half of the runs get a random half of all faults. The others repeat one fault: power cuts of all replicas,
  * partitions, or long process pauses.
  */
-export function drawFaults(prng: Prng): FaultProfile {
+export function randomReplicatedLogFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { downHostsMax: prng.chance(0.3) ? 9 : 1 });
   const die = prng.below(7);
   const { network, disk, clock, schedule } = all;
@@ -66,7 +66,7 @@ function oldDisks({ network, disk, clock, schedule }: FaultProfile, prng: Prng):
   };
 }
 
-/** The fault profile for `shortLivedLeaders`. */
+/** The fault profile for `shortLivedLeaderParameters`. */
 export const slowNetwork: FaultProfile = {
   ...calm,
   network: { ...calm.network, latencyMsMin: 4, latencyMsMax: 12 },

@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter } from 'holdfast/std';
 const chunkTexts = 20;
 
 /** A list to which each command appends its text. The result is the text's index, from 0. */
-export class ListMachine implements StateMachine {
+export class AppendListStateMachine implements StateMachine {
   texts: string[] = [];
 
   apply(command: Uint8Array): Uint8Array {

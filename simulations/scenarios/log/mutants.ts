@@ -2,7 +2,7 @@ import type { openReplicatedLog } from 'holdfast/replicated-log';
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 
 /** The scenario's checks, each identified by its failure message. */
-export const findings = {
+export const raftCheckFailureTexts = {
   'election safety': 'Election safety',
   'state machine safety': 'State machine safety',
   'leader completeness': 'Leader completeness',
@@ -22,9 +22,9 @@ export const findings = {
  * - accepting entries after a snapshot that is not durable yet (`consensus.test.ts`);
  * - keeping a follower's match index after it reconnects (`progress.test.ts`).
  */
-export interface Mutant extends SourceMutant {
-  readonly foundBy: keyof typeof findings;
-  /** The bug shows only under rapid leader changes; see `shortLivedLeaders`. */
+export interface ReplicatedLogMutant extends SourceMutant {
+  readonly foundBy: keyof typeof raftCheckFailureTexts;
+  /** The bug shows only under rapid leader changes; see `shortLivedLeaderParameters`. */
   readonly needsShortLivedLeaders?: boolean;
 }
 
@@ -33,12 +33,12 @@ const replicatedLog = {
   entry: 'driver/open.ts',
 } as const;
 
-export function loadOpenReplicatedLog(mutant: Mutant): typeof openReplicatedLog {
+export function loadOpenReplicatedLog(mutant: ReplicatedLogMutant): typeof openReplicatedLog {
   return (loadMutant(replicatedLog, mutant) as { openReplicatedLog: typeof openReplicatedLog })
     .openReplicatedLog;
 }
 
-export const mutants: readonly Mutant[] = [
+export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
   {
     name: 'vote-after-wiped-disk',
     bug: 'a replica whose disk was wiped or put back votes as if it had never voted',

@@ -2,7 +2,7 @@ import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
 
 /** The parameters of one run. */
-export interface Plan {
+export interface RaftScenarioParameters {
   readonly size: number;
   readonly clients: number;
   /** Mean time between two requests of a client. */
@@ -22,7 +22,7 @@ export interface Plan {
   readonly leaderLifeMs: number;
 }
 
-export function drawPlan(prng: Prng): Plan {
+export function randomRaftParameters(prng: Prng): RaftScenarioParameters {
   const leaderLifeMs = prng.chance(0.3) ? 2 + prng.below(60) : 0;
   return {
     leaderLifeMs,
@@ -50,8 +50,8 @@ function drawBuffers(prng: Prng, areTiny: boolean): Partial<LogBuffers> {
  * A plan whose only fault is leaders killed soon after election, on a network slower than the disks. It
  * reliably exposes bugs that general runs hit once in many thousands.
  */
-export function shortLivedLeaders(prng: Prng): Plan {
+export function shortLivedLeaderParameters(prng: Prng): RaftScenarioParameters {
   const buffers = { batchBytesMax: 1, messagesInFlightMax: 1 };
   const life = { leaderLifeMs: 5 + prng.below(30), changeEveryMs: 0 };
-  return { ...drawPlan(prng), ...life, size: 3, thinkMs: 100, readChance: 0, buffers };
+  return { ...randomRaftParameters(prng), ...life, size: 3, thinkMs: 100, readChance: 0, buffers };
 }

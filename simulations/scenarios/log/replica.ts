@@ -7,16 +7,16 @@ import type {
   WatchApplied,
 } from 'holdfast/replicated-log';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
-import { ListMachine } from './machine.ts';
+import { AppendListStateMachine } from './machine.ts';
 
-export const port = 8111;
+export const raftReplicaPort = 8111;
 
 const folder = '/data';
 
 /** The delay before restarting a replica that cannot open its disk or has exited, as a supervisor would. */
 const retryMs = 500;
 
-export interface SimulatedLogOptions {
+export interface SimulatedRaftReplicaOptions {
   readonly simulation: Simulation;
   readonly machine: SimulatedHost;
   readonly id: number;
@@ -28,14 +28,14 @@ export interface SimulatedLogOptions {
 }
 
 /** One replica of the log on its machine, across all its incarnations. */
-export class SimulatedLog {
+export class SimulatedRaftReplica {
   readonly id: number;
   readonly name: string;
-  readonly #options: SimulatedLogOptions;
+  readonly #options: SimulatedRaftReplicaOptions;
   #log: ReplicatedLog | undefined;
-  #list = new ListMachine();
+  #list = new AppendListStateMachine();
 
-  constructor(options: SimulatedLogOptions) {
+  constructor(options: SimulatedRaftReplicaOptions) {
     this.#options = options;
     this.id = options.id;
     this.name = options.machine.name;
@@ -62,7 +62,7 @@ export class SimulatedLog {
   #run(host: Host): void {
     const { simulation, machine, id, members, open, buffers, applied, leads } = this.#options;
     const { name } = this;
-    this.#list = new ListMachine();
+    this.#list = new AppendListStateMachine();
     open(
       {
         host,
@@ -104,7 +104,7 @@ export class SimulatedLog {
 
 function listen(host: Host, log: ReplicatedLog): void {
   host.network.listen(
-    { host: '0.0.0.0', port },
+    { host: '0.0.0.0', port: raftReplicaPort },
     (connection) => log.accept(connection),
     (outcome) => {
       if (!outcome.ok) host.clock.setTimer(retryMs, () => listen(host, log));

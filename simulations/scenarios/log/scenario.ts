@@ -2,13 +2,13 @@ import type { ReplicatedLog } from 'holdfast/replicated-log';
 import { openReplicatedLog } from 'holdfast/replicated-log';
 import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { LogChecks } from './checks.ts';
-import { ListClient } from './client.ts';
-import { drawFaults, slowNetwork } from './faults.ts';
+import { RaftInvariantChecks } from './checks.ts';
+import { ReplicatedListClient } from './client.ts';
+import { randomReplicatedLogFaults, slowNetwork } from './faults.ts';
 import { ListHistory } from './history.ts';
-import { loadOpenReplicatedLog, type Mutant } from './mutants.ts';
-import { drawPlan, type Plan, shortLivedLeaders } from './plan.ts';
-import { port, SimulatedLog } from './replica.ts';
+import { loadOpenReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
+import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
+import { raftReplicaPort, SimulatedRaftReplica } from './replica.ts';
 
 /** Logs are compared at this interval of events, because comparing them is slow. */
 const lookEvery = 200;
@@ -18,7 +18,7 @@ const lookEvery = 200;
  * invariants are checked during the run. At the end one list must explain all client results, with no
  * acknowledged append missing or duplicated, and after all faults are healed the replicas must converge.
  */
-export function logScenario(mutant?: Mutant): Scenario {
+export function replicatedLogScenario(mutant?: ReplicatedLogMutant): Scenario {
   let open = mutant === undefined ? openReplicatedLog : undefined;
   return {
     name: mutant === undefined ? 'log' : `log-${mutant.name}`,
@@ -26,13 +26,16 @@ export function logScenario(mutant?: Mutant): Scenario {
     faults: (prng) => {
       // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
       open ??= mutant === undefined ? openReplicatedLog : loadOpenReplicatedLog(mutant);
-      return mutant?.needsShortLivedLeaders === true ? slowNetwork : drawFaults(prng);
+      return mutant?.needsShortLivedLeaders === true ? slowNetwork : randomReplicatedLogFaults(prng);
     },
     safetyMs: 15_000,
     convergenceMs: 60_000,
     run: (simulation) => {
       const { prng } = simulation;
-      const plan = mutant?.needsShortLivedLeaders === true ? shortLivedLeaders(prng) : drawPlan(prng);
+      const plan =
+        mutant?.needsShortLivedLeaders === true
+          ? shortLivedLeaderParameters(prng)
+          : randomRaftParameters(prng);
       return new LogSubject(simulation, plan, must(open, 'the log'));
     },
   };
@@ -40,23 +43,23 @@ export function logScenario(mutant?: Mutant): Scenario {
 
 class LogSubject implements Subject {
   readonly #simulation: Simulation;
-  readonly #plan: Plan;
-  readonly #checks = new LogChecks();
+  readonly #plan: RaftScenarioParameters;
+  readonly #checks = new RaftInvariantChecks();
   readonly #history = new ListHistory();
-  readonly #replicas: readonly SimulatedLog[];
-  readonly #clients: readonly ListClient[];
+  readonly #replicas: readonly SimulatedRaftReplica[];
+  readonly #clients: readonly ReplicatedListClient[];
   #events = 0;
   #isLoaded = true;
   #lacking: string | undefined = 'not looked at yet';
 
-  constructor(simulation: Simulation, plan: Plan, open: typeof openReplicatedLog) {
+  constructor(simulation: Simulation, plan: RaftScenarioParameters, open: typeof openReplicatedLog) {
     this.#simulation = simulation;
     this.#plan = plan;
     const ids = Array.from({ length: plan.size }, (_, index) => index + 1);
-    const members = ids.map((id) => ({ id, address: `n${id}:${port}` }));
+    const members = ids.map((id) => ({ id, address: `n${id}:${raftReplicaPort}` }));
     this.#replicas = ids.map(
       (id) =>
-        new SimulatedLog({
+        new SimulatedRaftReplica({
           simulation,
           machine: simulation.host(`n${id}`),
           id,
@@ -68,7 +71,10 @@ class LogSubject implements Subject {
         }),
     );
     const options = { simulation, plan, replicas: this.#replicas, history: this.#history };
-    this.#clients = Array.from({ length: plan.clients }, (_, at) => new ListClient(`c${at + 1}`, options));
+    this.#clients = Array.from(
+      { length: plan.clients },
+      (_, at) => new ReplicatedListClient(`c${at + 1}`, options),
+    );
     if (plan.changeEveryMs > 0) this.#changeMembersRandomly();
   }
 
@@ -152,6 +158,6 @@ class LogSubject implements Subject {
   }
 
   #addition(id: number): { readonly kind: 'add'; readonly id: number; readonly address: string } {
-    return { kind: 'add', id, address: `n${id}:${port}` };
+    return { kind: 'add', id, address: `n${id}:${raftReplicaPort}` };
   }
 }

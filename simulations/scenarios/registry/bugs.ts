@@ -28,7 +28,7 @@ export const registryBugs = {
 
 export type RegistryBug = keyof typeof registryBugs;
 
-export class BuggyStore implements RegistryStore {
+export class BuggyRegistryStore implements RegistryStore {
   readonly #store: RegistryStore;
   readonly #bug: RegistryBug | undefined;
 
@@ -83,7 +83,7 @@ function withoutRevision(frame: WatchFrame): WatchFrame {
 }
 
 /** Reports that a renewal succeeded, without sending it. */
-export class NeverRenewing implements RegistryTransport {
+export class NonRenewingRegistryTransport implements RegistryTransport {
   readonly #transport: RegistryTransport;
   readonly #host: Host;
   readonly #registered = new Set<string>();

@@ -2,17 +2,17 @@ import type { DiscoveryView, Instance } from 'holdfast/calls';
 import { type Change, decodeFrame, type Position, SseParser, type WatchFrame } from 'holdfast/registry';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { EpochHistory } from './history.ts';
+import { RegistryEpochHistory } from './history.ts';
 import { HeartbeatTracker } from './silence.ts';
-import type { StreamTap } from './transport.ts';
+import type { WatchStreamObserver } from './transport.ts';
 
-export const service = 'a';
+export const registeredServiceName = 'a';
 
 /** Three keep-alives of a registry whose clock runs fast. */
 const confirmMsMin = 5_500;
 
 /** Checks the invariants at every step. `problem` is the first violation. */
-export class Checks {
+export class RegistryInvariantChecks {
   problem: string | undefined;
   /**
    * The ground truth: each instance's current registration, by id. Withdrawn and dead instances are absent.
@@ -22,7 +22,7 @@ export class Checks {
   /** The latest incarnation of each instance, by id. */
   readonly #latest = new Map<string, string>();
   readonly #announced = new Map<string, Instance>();
-  readonly #epochs = new Map<string, EpochHistory>();
+  readonly #epochs = new Map<string, RegistryEpochHistory>();
   readonly #streams = new Map<string, number>();
   readonly #silences = new Map<string, HeartbeatTracker>();
 
@@ -55,7 +55,7 @@ export class Checks {
   }
 
   changed(epoch: string, change: Change): void {
-    const history = this.#epochs.get(epoch) ?? new EpochHistory();
+    const history = this.#epochs.get(epoch) ?? new RegistryEpochHistory();
     this.#epochs.set(epoch, history);
     this.#blame(`registry ${epoch}`, history.append(change));
     if (change.kind !== 'put') return;
@@ -78,8 +78,8 @@ export class Checks {
     return new WatcherChecks(name, this);
   }
 
-  epoch(epoch: string): EpochHistory {
-    return this.#epochs.get(epoch) ?? new EpochHistory();
+  epoch(epoch: string): RegistryEpochHistory {
+    return this.#epochs.get(epoch) ?? new RegistryEpochHistory();
   }
 
   silence(registry: string): HeartbeatTracker {
@@ -105,16 +105,16 @@ export class Checks {
 }
 
 /** Checks one incarnation of a watcher. */
-class WatcherChecks implements StreamTap {
+class WatcherChecks implements WatchStreamObserver {
   readonly #name: string;
-  readonly #checks: Checks;
+  readonly #checks: RegistryInvariantChecks;
   #parser = new SseParser(1_000_000);
   #registry = '';
   #position: Position | undefined;
   #isReceiving = false;
   #shown: readonly Instance[] | undefined;
 
-  constructor(name: string, checks: Checks) {
+  constructor(name: string, checks: RegistryInvariantChecks) {
     this.#name = name;
     this.#checks = checks;
   }
@@ -137,7 +137,10 @@ class WatcherChecks implements StreamTap {
   #frame(frame: WatchFrame): void {
     const { epoch } = frame.position;
     const revision = this.#position?.epoch === epoch ? this.#position.revision : undefined;
-    this.#checks.blame(this.#name, this.#checks.epoch(epoch).problemOf(frame, service, revision));
+    this.#checks.blame(
+      this.#name,
+      this.#checks.epoch(epoch).problemOf(frame, registeredServiceName, revision),
+    );
     this.#position = frame.position;
   }
 

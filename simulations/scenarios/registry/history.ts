@@ -1,7 +1,7 @@
 import { type Change, type Registered, sameInstance, type WatchFrame } from 'holdfast/registry';
 
 /** All changes in one epoch of a registry, from which the frames that a watcher must get are derived. */
-export class EpochHistory {
+export class RegistryEpochHistory {
   readonly #changes: Change[] = [];
   readonly #gone = new Set<string>();
   readonly #listed = new Map<string, string>();

@@ -14,10 +14,10 @@ import {
   type Subject,
   swarm,
 } from 'holdfast/simulator';
-import { BuggyStore, NeverRenewing, type RegistryBug } from './bugs.ts';
-import { Checks, service } from './checks.ts';
-import { serve } from './server.ts';
-import { addressOf, SimulatedTransport } from './transport.ts';
+import { BuggyRegistryStore, NonRenewingRegistryTransport, type RegistryBug } from './bugs.ts';
+import { RegistryInvariantChecks, registeredServiceName } from './checks.ts';
+import { serveSimulatedRegistry } from './server.ts';
+import { SimulatedTransport, simulatedRegistryUrl } from './transport.ts';
 
 /**
  * Runs one or two registries, five instances and three watchers under packet loss, duplication, delay and
@@ -66,7 +66,7 @@ const watchers = ['w1', 'w2', 'w3'];
 class RegistrySubject implements Subject {
   readonly #simulation: Simulation;
   readonly #bug: RegistryBug | undefined;
-  readonly #checks: Checks;
+  readonly #checks: RegistryInvariantChecks;
   readonly #registries: readonly string[];
   /** By host, the list or view of its current incarnation. */
   readonly #stores = new Map<string, RegistryStore>();
@@ -79,7 +79,7 @@ class RegistrySubject implements Subject {
   constructor(simulation: Simulation, bug: RegistryBug | undefined) {
     this.#simulation = simulation;
     this.#bug = bug;
-    this.#checks = new Checks(simulation);
+    this.#checks = new RegistryInvariantChecks(simulation);
     this.#registries = simulation.prng.chance(0.5) ? ['r1'] : ['r1', 'r2'];
     for (const name of this.#registries) {
       const machine = simulation.host(name);
@@ -124,7 +124,7 @@ class RegistrySubject implements Subject {
         else this.#simulation.note(machine.name, event.type, JSON.stringify(event));
       },
     });
-    const store = new BuggyStore(embedded, this.#bug);
+    const store = new BuggyRegistryStore(embedded, this.#bug);
     this.#stores.set(machine.name, store);
     const heard: RegistryStore = {
       put: (request, done) =>
@@ -138,7 +138,7 @@ class RegistrySubject implements Subject {
       watch: (request, send, end) => store.watch(request, send, end),
       close: () => store.close(),
     };
-    serve(this.#simulation, host, machine.name, heard, (watcher) =>
+    serveSimulatedRegistry(this.#simulation, host, machine.name, heard, (watcher) =>
       this.#checks.streamBegins(machine.name, watcher),
     );
   }
@@ -146,7 +146,7 @@ class RegistrySubject implements Subject {
   #runInstance(name: string, host: Host): void {
     const client = createRegistryClient({
       host,
-      registries: this.#registries.map(addressOf),
+      registries: this.#registries.map(simulatedRegistryUrl),
       transport: this.#transport(name, host),
     });
     const port = ++this.#ports;
@@ -158,7 +158,7 @@ class RegistrySubject implements Subject {
       announcement.setState(state);
     };
     this.#checks.announces(instance);
-    const announcement = client.announce(instance, service);
+    const announcement = client.announce(instance, registeredServiceName);
     const starting = host.clock.setTimer(1 + 300 * host.random.fraction(), () => say('ready'));
     this.#drains.set(name, () => {
       this.#drains.delete(name);
@@ -175,22 +175,22 @@ class RegistrySubject implements Subject {
     const checks = this.#checks.watcher(name);
     const client = createRegistryClient({
       host,
-      registries: this.#registries.map(addressOf),
+      registries: this.#registries.map(simulatedRegistryUrl),
       transport: new SimulatedTransport(this.#simulation, host, name, checks),
       confirmBeats: this.#bug === 'cold-restart' || this.#bug === 'hasty-watcher' ? 0 : undefined,
       observe: (event) => this.#simulation.note(name, event.type, JSON.stringify(event)),
     });
     this.#shown.delete(name);
-    client.discovery.watch(service, (view) => {
+    client.discovery.watch(registeredServiceName, (view) => {
       if (view.status === 'known') this.#shown.set(name, view.instances);
       this.#simulation.note(name, 'shows', view.status === 'known' ? ids(view.instances) : view.status);
       checks.published(view);
     });
   }
 
-  #transport(name: string, host: Host): SimulatedTransport | NeverRenewing {
+  #transport(name: string, host: Host): SimulatedTransport | NonRenewingRegistryTransport {
     const transport = new SimulatedTransport(this.#simulation, host, name);
-    return this.#bug === 'no-renewal' ? new NeverRenewing(transport, host) : transport;
+    return this.#bug === 'no-renewal' ? new NonRenewingRegistryTransport(transport, host) : transport;
   }
 
   /** Occasionally drains and replaces an instance, as a deployment does. */
@@ -226,7 +226,7 @@ type Instances = Parameters<typeof sameInstances>[0];
 
 function listedBy(store: RegistryStore | undefined): Instances {
   let listed: Instances = [];
-  store?.list(service, (listing) => {
+  store?.list(registeredServiceName, (listing) => {
     if (listing.result === 'listing') listed = listing.instances.map(({ instance }) => instance);
   });
   return [...listed].sort((left, right) => (left.id < right.id ? -1 : 1));

@@ -8,10 +8,14 @@ import {
   type WatchFrame,
 } from 'holdfast/registry';
 import type { Simulation } from 'holdfast/simulator';
-import { type FromRegistry, port, type ToRegistry } from './transport.ts';
+import {
+  type RegistryRequestDatagram,
+  type RegistryResponseDatagram,
+  simulatedRegistryPort,
+} from './transport.ts';
 
 /** Serves a store as the registry process does, over a simulated network instead of HTTP. */
-export function serve(
+export function serveSimulatedRegistry(
   simulation: Simulation,
   host: Host,
   name: string,
@@ -19,9 +23,9 @@ export function serve(
   onWatcher: (watcher: string) => void,
 ): void {
   simulation.onMessage(name, (message, from) => {
-    const { kind, call, request } = message as ToRegistry;
+    const { kind, call, request } = message as RegistryRequestDatagram;
     const reply = (answer: RegistrationResponse): void => {
-      const datagram: FromRegistry = { call, answer };
+      const datagram: RegistryResponseDatagram = { call, answer };
       simulation.send(name, from, datagram);
     };
     if (kind === 'put') {
@@ -32,7 +36,7 @@ export function serve(
     }
   });
   host.network.listen(
-    { host: '0.0.0.0', port },
+    { host: '0.0.0.0', port: simulatedRegistryPort },
     (connection) => stream(connection, store, onWatcher),
     () => {},
   );

@@ -10,20 +10,20 @@ import {
 } from 'holdfast/registry';
 import type { Simulation } from 'holdfast/simulator';
 
-export const port = 8500;
+export const simulatedRegistryPort = 8500;
 
 /** A request to a registry, as a datagram: it may be lost, come twice, or late. */
-export type ToRegistry =
+export type RegistryRequestDatagram =
   | { readonly kind: 'put'; readonly call: number; readonly request: PutCall }
   | { readonly kind: 'remove'; readonly call: number; readonly request: RemoveCall };
 
-export interface FromRegistry {
+export interface RegistryResponseDatagram {
   readonly call: number;
   readonly answer: RegistrationResponse;
 }
 
 /** Lets the checks observe a client's streams. */
-export interface StreamTap {
+export interface WatchStreamObserver {
   opened(registry: string): void;
   /** Called around the client's own handling of the bytes. */
   received(bytes: Uint8Array, handle: () => void): void;
@@ -37,17 +37,17 @@ export class SimulatedTransport implements RegistryTransport {
   readonly #simulation: Simulation;
   readonly #host: Host;
   readonly #name: string;
-  readonly #tap: StreamTap | undefined;
+  readonly #tap: WatchStreamObserver | undefined;
   readonly #waiting = new Map<number, (answer: RegistrationResponse) => void>();
   #calls = 0;
 
-  constructor(simulation: Simulation, host: Host, name: string, tap?: StreamTap) {
+  constructor(simulation: Simulation, host: Host, name: string, tap?: WatchStreamObserver) {
     this.#simulation = simulation;
     this.#host = host;
     this.#name = name;
     this.#tap = tap;
     simulation.onMessage(name, (message) => {
-      const { call, answer } = message as FromRegistry;
+      const { call, answer } = message as RegistryResponseDatagram;
       const done = this.#waiting.get(call);
       this.#waiting.delete(call);
       done?.(answer);
@@ -69,7 +69,7 @@ export class SimulatedTransport implements RegistryTransport {
       listener.ended(why);
     };
     const connection: Connection = this.#host.network.connect(
-      { host: hostOf(registry), port },
+      { host: hostOf(registry), port: simulatedRegistryPort },
       {
         opened: () => {
           const resume = from === undefined ? '' : formatPosition(from);
@@ -107,14 +107,18 @@ export class SimulatedTransport implements RegistryTransport {
     return Promise.resolve();
   }
 
-  #send(registry: string, message: ToRegistry, done: (answer: RegistrationResponse) => void): () => void {
+  #send(
+    registry: string,
+    message: RegistryRequestDatagram,
+    done: (answer: RegistrationResponse) => void,
+  ): () => void {
     this.#waiting.set(message.call, done);
     this.#simulation.send(this.#name, hostOf(registry), message);
     return () => this.#waiting.delete(message.call);
   }
 }
 
-export function addressOf(name: string): string {
+export function simulatedRegistryUrl(name: string): string {
   return `http://${name}`;
 }
 

@@ -3,7 +3,7 @@ import { simulate } from 'holdfast/simulate';
 import { createLogger } from 'holdfast/telemetry';
 import { expect, it } from 'vitest';
 import scenario from '../../../templates/app/scenario.ts';
-import { collectGarbage, services } from './set-up.ts';
+import { collectGarbage, shopServiceModulePaths } from './set-up.ts';
 
 it('keeps no finished run in memory, although a process was logging when it ended', async () => {
   const loggers = [];
@@ -17,7 +17,7 @@ it('keeps no finished run in memory, although a process was logging when it ende
       await new Promise((resolve) => setTimeout(resolve, 1));
     }
   };
-  await simulate({ ...scenario, services, invariant, seeds: 3 });
+  await simulate({ ...scenario, services: shopServiceModulePaths, invariant, seeds: 3 });
   await setImmediate();
   collectGarbage();
   expect(loggers.map((logger) => logger.deref() !== undefined)).toEqual([false, false, false]);

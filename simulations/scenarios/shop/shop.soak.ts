@@ -3,18 +3,18 @@ import { promisify } from 'node:util';
 import { simulate } from 'holdfast/simulate';
 import { expect, inject, it } from 'vitest';
 import scenario from '../../../templates/app/scenario.ts';
-import { app, collectGarbage, services } from './set-up.ts';
+import { collectGarbage, shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
 
 const seeds = inject('isFull') ? 1_000 : 100;
 
 it(`repeats ${seeds} seeds in a competing process, and keeps memory flat over ${5 * seeds}`, async () => {
-  const program = `import { simulate } from 'holdfast/simulate'; import scenario from '${app}scenario.ts';
-    const { traceHash } = await simulate({ ...scenario, ...${JSON.stringify({ services, seeds })} });
+  const program = `import { simulate } from 'holdfast/simulate'; import scenario from '${shopTemplateUrl}scenario.ts';
+    const { traceHash } = await simulate({ ...scenario, ...${JSON.stringify({ services: shopServiceModulePaths, seeds })} });
     console.log(traceHash);`;
   const other = promisify(execFile)(process.execPath, ['--input-type=module', '-e', program]);
   const heapMib = [];
   for (let seed = 1; seed < 5 * seeds; seed += seeds) {
-    const { traceHash } = await simulate({ ...scenario, services, seed, seeds });
+    const { traceHash } = await simulate({ ...scenario, services: shopServiceModulePaths, seed, seeds });
     if (seed === 1) expect((await other).stdout.trim()).toBe(traceHash);
     collectGarbage();
     const { heapUsed, rss } = process.memoryUsage();

@@ -1,6 +1,6 @@
 import type { Host } from 'holdfast/host';
 import type { Simulation } from 'holdfast/simulator';
-import type { CatalogResult as OrderVerdict } from '../../../systems/toystore/order/core/events.ts';
+import type { CatalogReservationResult as OrderVerdict } from '../../../systems/toystore/order/core/events.ts';
 import type { CatalogClient } from '../../../systems/toystore/order/order-replica.ts';
 import {
   type CatalogRequest,

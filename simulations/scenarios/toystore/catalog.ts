@@ -1,11 +1,11 @@
 import { InvalidationSource } from 'holdfast/cache';
 import type { Host } from 'holdfast/host';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
-import type { Catalog, StockResult } from '../../../systems/toystore/catalog/catalog.ts';
+import type { Catalog, StockReservationResult } from '../../../systems/toystore/catalog/catalog.ts';
 import type { Order } from '../../../systems/toystore/catalog/core/ledger.ts';
 import type { StockedProduct } from '../../../systems/toystore/catalog/core/stock.ts';
 import type { openCatalog } from '../../../systems/toystore/catalog/open.ts';
-import type { Plan } from './plan.ts';
+import type { ToystoreScenarioParameters } from './plan.ts';
 
 export const catalogName = 'catalog';
 export const catalogPort = 8101;
@@ -18,7 +18,9 @@ export type CatalogRequest =
   | { readonly kind: 'release'; readonly request: number }
   | { readonly kind: 'look'; readonly name: string };
 
-export type CatalogResponse = StockResult | { readonly kind: 'seen'; readonly holding: StockedProduct };
+export type CatalogResponse =
+  | StockReservationResult
+  | { readonly kind: 'seen'; readonly holding: StockedProduct };
 
 /** Requests and responses are datagrams, which can fail in more ways than HTTP. */
 export interface RequestDatagram {
@@ -35,11 +37,11 @@ export interface ResponseDatagram {
 export class SimulatedCatalog {
   readonly machine: SimulatedHost;
   readonly #simulation: Simulation;
-  readonly #plan: Plan;
+  readonly #plan: ToystoreScenarioParameters;
   readonly #open: typeof openCatalog;
   #catalog: Catalog | undefined;
 
-  constructor(simulation: Simulation, plan: Plan, open: typeof openCatalog) {
+  constructor(simulation: Simulation, plan: ToystoreScenarioParameters, open: typeof openCatalog) {
     this.#simulation = simulation;
     this.#plan = plan;
     this.#open = open;

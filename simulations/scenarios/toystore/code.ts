@@ -4,8 +4,8 @@ import { OrderReplica } from '../../../systems/toystore/order/order-replica.ts';
 import type { OrderImplementation } from './replica.ts';
 
 /** The toy store's code for a run: the real code, or a copy with a planted bug. */
-export interface Code extends OrderImplementation {
+export interface ToystoreImplementation extends OrderImplementation {
   readonly openCatalog: typeof openCatalog;
 }
 
-export const productionCode: Code = { openCatalog, OrderBook, OrderReplica };
+export const realToystoreImplementation: ToystoreImplementation = { openCatalog, OrderBook, OrderReplica };

@@ -3,28 +3,28 @@ import { must } from 'holdfast/std';
 import type { SimulatedFrontEnd } from './front-end.ts';
 import type { Purchase, ShopHistory } from './history.ts';
 import type { OrderOutcome } from './order-line.ts';
-import type { Plan } from './plan.ts';
+import type { ToystoreScenarioParameters } from './plan.ts';
 
 /** A customer's timeout, which is longer than a front end's. */
 const patienceMs = 12_000;
 
-export interface CustomerOptions {
+export interface SimulatedCustomerOptions {
   readonly simulation: Simulation;
-  readonly plan: Plan;
+  readonly plan: ToystoreScenarioParameters;
   readonly frontEnds: readonly SimulatedFrontEnd[];
   readonly history: ShopHistory;
 }
 
 /** A sequential client that looks up toys, buys them and reads its orders, at any front end. */
-export class Customer {
+export class SimulatedCustomer {
   readonly #name: string;
-  readonly #options: CustomerOptions;
+  readonly #options: SimulatedCustomerOptions;
   readonly #bought: Purchase[] = [];
   #purchases = 0;
   #isOver = false;
   #isWaiting = false;
 
-  constructor(name: string, options: CustomerOptions) {
+  constructor(name: string, options: SimulatedCustomerOptions) {
     this.#name = name;
     this.#options = options;
     this.#later();

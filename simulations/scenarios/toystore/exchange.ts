@@ -1,7 +1,7 @@
 import type { Address, Host } from 'holdfast/host';
 
 /** The outcome of a request. */
-export type Reply<Answer> =
+export type SimulatedRequestOutcome<Answer> =
   | { readonly kind: 'answered'; readonly answer: Answer }
   /** The connection broke, so no response will come. */
   | { readonly kind: 'broken'; readonly mayHaveArrived: boolean };
@@ -11,16 +11,16 @@ export type Reply<Answer> =
  * server notices when the client has left. `done` is called once, asynchronously, and never after the
  * returned function was called.
  */
-export function ask<Answer>(
+export function sendSimulatedRequest<Answer>(
   { network }: Pick<Host, 'network'>,
   to: Address,
   question: unknown,
-  done: (reply: Reply<Answer>) => void,
+  done: (reply: SimulatedRequestOutcome<Answer>) => void,
 ): () => void {
   let isOver = false;
   let mayHaveArrived = false;
   let text = '';
-  const end = (reply: Reply<Answer>): void => {
+  const end = (reply: SimulatedRequestOutcome<Answer>): void => {
     if (isOver) return;
     isOver = true;
     connection.destroy();
@@ -45,7 +45,7 @@ export function ask<Answer>(
 }
 
 /** `answer` handles each request, and returns a function to call if the client leaves before the reply. */
-export function serve<Question, Answer>(
+export function serveSimulatedRequests<Question, Answer>(
   { network }: Pick<Host, 'network'>,
   port: number,
   answer: (question: Question, reply: (answer: Answer) => void) => () => void,

@@ -11,7 +11,7 @@ const kinds = faultKinds.filter((kind) => !['corruption', 'wipe', 'restore'].inc
  * Most runs get a random half of all faults. Some repeat power cuts or partitions. Some get only the faults
  * of `ToystoreFaults`, so that many orders succeed.
  */
-export function drawFaults(prng: Prng): FaultProfile {
+export function randomToystoreFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { kinds, downHostsMax: prng.chance(0.3) ? 9 : 1 });
   const die = prng.below(6);
   if (die === 0) return powerCuts(all, prng);

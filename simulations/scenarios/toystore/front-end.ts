@@ -6,8 +6,8 @@ import { limits } from '../../../systems/toystore/front-end/limits.ts';
 import { catalogName, catalogPort } from './catalog.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
 import { type OrderOutcome, SimulatedOrderClient } from './order-line.ts';
-import type { Plan } from './plan.ts';
-import { membersOf, type OrderServiceRequest, replicaName } from './replica.ts';
+import type { ToystoreScenarioParameters } from './plan.ts';
+import { type OrderServiceRequest, orderClusterMembers, replicaName } from './replica.ts';
 
 const port = 8100;
 
@@ -25,10 +25,10 @@ interface Present {
 export class SimulatedFrontEnd {
   readonly machine: SimulatedHost;
   readonly #simulation: Simulation;
-  readonly #plan: Plan;
+  readonly #plan: ToystoreScenarioParameters;
   #present: Present | undefined;
 
-  constructor(simulation: Simulation, plan: Plan, name: string) {
+  constructor(simulation: Simulation, plan: ToystoreScenarioParameters, name: string) {
     this.#simulation = simulation;
     this.#plan = plan;
     this.machine = simulation.host(name);
@@ -88,7 +88,7 @@ export class SimulatedFrontEnd {
   #begin(host: Host): Present {
     const { name } = this.machine;
     const cache = new Cache<StockedProduct>({ clock: host.clock, entriesMax: 2 });
-    const replicas = membersOf(this.#plan).map(({ id }) => replicaName(id));
+    const replicas = orderClusterMembers(this.#plan).map(({ id }) => replicaName(id));
     return {
       orders: new SimulatedOrderClient({ host, replicas: replicas.reverse(), checkMs: this.#plan.checkMs }),
       catalog: new SimulatedCatalogClient(this.#simulation, host, name),

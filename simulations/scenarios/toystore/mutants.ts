@@ -1,8 +1,8 @@
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
-import { type Code, productionCode } from './code.ts';
+import { realToystoreImplementation, type ToystoreImplementation } from './code.ts';
 
 /** The scenario's checks, each identified by its failure message. */
-export const findings = {
+export const toystoreCheckFailureTexts = {
   stock: 'Stock: ',
   orders: 'The orders are ',
   coherence: 'Stale read: ',
@@ -11,27 +11,27 @@ export const findings = {
 } as const;
 
 /** A mistake planted in the source of a service of the toy store, and the check that has to find it. */
-export interface Mutant extends SourceMutant {
+export interface ToystoreMutant extends SourceMutant {
   readonly service: 'catalog' | 'order';
-  readonly foundBy: keyof typeof findings;
+  readonly foundBy: keyof typeof toystoreCheckFailureTexts;
 }
 
-export function loadCode(mutant: Mutant): Code {
+export function loadMutatedToystore(mutant: ToystoreMutant): ToystoreImplementation {
   const { service } = mutant;
   const load = <Part>(entry: string): Part =>
     loadMutant({ within: 'systems', folder: `toystore/${service}`, entry }, mutant) as Part;
 
   // Each export is taken by name, so that a renamed one fails the run and is not replaced by the original.
   if (service === 'catalog') {
-    const { openCatalog } = load<Pick<Code, 'openCatalog'>>('open.ts');
-    return { ...productionCode, openCatalog };
+    const { openCatalog } = load<Pick<ToystoreImplementation, 'openCatalog'>>('open.ts');
+    return { ...realToystoreImplementation, openCatalog };
   }
-  const { OrderBook } = load<Pick<Code, 'OrderBook'>>('core/book.ts');
-  const { OrderReplica } = load<Pick<Code, 'OrderReplica'>>('order-replica.ts');
-  return { ...productionCode, OrderBook, OrderReplica };
+  const { OrderBook } = load<Pick<ToystoreImplementation, 'OrderBook'>>('core/book.ts');
+  const { OrderReplica } = load<Pick<ToystoreImplementation, 'OrderReplica'>>('order-replica.ts');
+  return { ...realToystoreImplementation, OrderBook, OrderReplica };
 }
 
-const catalogMutants: readonly Mutant[] = [
+const catalogMutants: readonly ToystoreMutant[] = [
   {
     name: 'refusal-not-remembered',
     bug: 'the catalog forgets whom it has refused, and gives stock to a request that has its outcome',
@@ -80,7 +80,7 @@ const catalogMutants: readonly Mutant[] = [
   },
 ];
 
-const orderMutants: readonly Mutant[] = [
+const orderMutants: readonly ToystoreMutant[] = [
   {
     name: 'second-outcome-numbered',
     bug: 'a request that is decided again, by a leader that began too early, gets another number',
@@ -130,4 +130,4 @@ const orderMutants: readonly Mutant[] = [
   },
 ];
 
-export const mutants: readonly Mutant[] = [...catalogMutants, ...orderMutants];
+export const mutants: readonly ToystoreMutant[] = [...catalogMutants, ...orderMutants];

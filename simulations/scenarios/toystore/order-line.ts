@@ -2,7 +2,7 @@ import type { Host, Timer } from 'holdfast/host';
 import type { CheckResult, LeaderEffect, LeaderEvent } from 'holdfast/replicas';
 import { LeaderCore, replicaLimits } from 'holdfast/replicas';
 import { drive, unreachable } from 'holdfast/std';
-import { ask, type Reply } from './exchange.ts';
+import { type SimulatedRequestOutcome, sendSimulatedRequest } from './exchange.ts';
 import { type OrderReply, type OrderServiceRequest, orderPort } from './replica.ts';
 
 export type OrderOutcome =
@@ -21,7 +21,7 @@ interface Waiting {
   isOpen: boolean;
 }
 
-export interface OrderLineOptions {
+export interface SimulatedOrderClientOptions {
   readonly host: Host;
   /** The replicas in order of preference. */
   readonly replicas: readonly string[];
@@ -34,7 +34,7 @@ export class SimulatedOrderClient {
   readonly #step: (event: LeaderEvent<Waiting>) => void;
   #timer: Timer | undefined;
 
-  constructor({ host, replicas, checkMs }: OrderLineOptions) {
+  constructor({ host, replicas, checkMs }: SimulatedOrderClientOptions) {
     this.#host = host;
     this.#step = drive(new LeaderCore<Waiting>({ checkMs }), (effect) => this.#run(effect));
     this.#step({ type: 'replicas', replicas });
@@ -119,9 +119,9 @@ export class SimulatedOrderClient {
   #ask(
     replica: string,
     question: OrderServiceRequest,
-    done: (reply: Reply<OrderReply>) => void,
+    done: (reply: SimulatedRequestOutcome<OrderReply>) => void,
   ): () => void {
-    return ask(this.#host, { host: replica, port: orderPort }, question, done);
+    return sendSimulatedRequest(this.#host, { host: replica, port: orderPort }, question, done);
   }
 }
 

@@ -3,7 +3,7 @@ import type { Prng } from 'holdfast/std';
 import type { Product } from '../../../systems/toystore/catalog/core/entries.ts';
 
 /** The parameters of one run. */
-export interface Plan {
+export interface ToystoreScenarioParameters {
   readonly replicas: number;
   readonly frontEnds: number;
   readonly customers: number;
@@ -22,7 +22,7 @@ export interface Plan {
   readonly buffers: Partial<LogBuffers>;
 }
 
-export function drawPlan(prng: Prng): Plan {
+export function randomToystoreParameters(prng: Prng): ToystoreScenarioParameters {
   const toys = [40, 15, 5].slice(0, 1 + prng.below(3));
   return {
     // A fourth replica allows one to be removed and added again.

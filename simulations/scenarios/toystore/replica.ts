@@ -10,8 +10,8 @@ import type {
 } from '../../../systems/toystore/order/order-replica.ts';
 import { ReplicaChecker } from '../../../systems/toystore/order/testing/replica-watch.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
-import { serve } from './exchange.ts';
-import type { Plan } from './plan.ts';
+import { serveSimulatedRequests } from './exchange.ts';
+import type { ToystoreScenarioParameters } from './plan.ts';
 
 /** The port for traffic between replicas, and the one for requests from front ends. */
 const peerPort = 8111;
@@ -40,7 +40,7 @@ export function replicaName(id: number): string {
   return `order-${id}`;
 }
 
-export function membersOf({ replicas }: Plan): readonly Member[] {
+export function orderClusterMembers({ replicas }: ToystoreScenarioParameters): readonly Member[] {
   return Array.from({ length: replicas }, (_, index) => memberById(index + 1));
 }
 
@@ -53,14 +53,19 @@ export class SimulatedReplica {
   readonly id: number;
   readonly machine: SimulatedHost;
   readonly #simulation: Simulation;
-  readonly #plan: Plan;
+  readonly #plan: ToystoreScenarioParameters;
   readonly #code: OrderImplementation;
   #log: ReplicatedLog | undefined;
   #book: OrderBook;
   /** The first violation by its purchase coordinator. */
   problem: string | undefined;
 
-  constructor(simulation: Simulation, plan: Plan, code: OrderImplementation, id: number) {
+  constructor(
+    simulation: Simulation,
+    plan: ToystoreScenarioParameters,
+    code: OrderImplementation,
+    id: number,
+  ) {
     this.#simulation = simulation;
     this.#plan = plan;
     this.#code = code;
@@ -91,7 +96,7 @@ export class SimulatedReplica {
       {
         host,
         id: this.id,
-        members: membersOf(this.#plan),
+        members: orderClusterMembers(this.#plan),
         folder: '/data',
         machine: book,
         segmentBytes: 32 * 1024,
@@ -139,7 +144,7 @@ export class SimulatedReplica {
 }
 
 function serveOrders(host: Host, log: ReplicatedLog, replica: OrderReplica, watch: ReplicaChecker): void {
-  serve<OrderServiceRequest, OrderReply>(host, orderPort, (question, reply) => {
+  serveSimulatedRequests<OrderServiceRequest, OrderReply>(host, orderPort, (question, reply) => {
     const tell = (answer: OrderResult | FindOrderResult): void => {
       const { leader } = log.status();
       reply({ answer, leader: leader && replicaName(leader.id) });

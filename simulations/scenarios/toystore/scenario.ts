@@ -3,13 +3,13 @@ import { must } from 'holdfast/std';
 import { quantityLeft } from '../../../systems/toystore/catalog/core/stock.ts';
 import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import { SimulatedCatalog } from './catalog.ts';
-import { type Code, productionCode } from './code.ts';
-import { Customer } from './customer.ts';
-import { drawFaults } from './faults.ts';
+import { realToystoreImplementation, type ToystoreImplementation } from './code.ts';
+import { SimulatedCustomer } from './customer.ts';
+import { randomToystoreFaults } from './faults.ts';
 import { SimulatedFrontEnd } from './front-end.ts';
 import { ShopHistory } from './history.ts';
-import { loadCode, type Mutant } from './mutants.ts';
-import { drawPlan } from './plan.ts';
+import { loadMutatedToystore, type ToystoreMutant } from './mutants.ts';
+import { randomToystoreParameters } from './plan.ts';
 import { SimulatedReplica } from './replica.ts';
 import { ToystoreFaults } from './troubles.ts';
 
@@ -22,15 +22,15 @@ const lookEvery = 200;
  * number has exactly that order, one who received a failure has none, and no read misses an acknowledged
  * write. In the end all replicas have the same books, and the stock that was taken is what was ordered.
  */
-export function toystoreScenario(mutant?: Mutant): Scenario {
-  let loaded = mutant === undefined ? productionCode : undefined;
+export function toystoreScenario(mutant?: ToystoreMutant): Scenario {
+  let loaded = mutant === undefined ? realToystoreImplementation : undefined;
   return {
     name: mutant === undefined ? 'toystore' : `toystore-${mutant.name}`,
     summary: 'front ends, catalog and order replicas of the toy store, and customers',
     faults: (prng) => {
       // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
-      loaded ??= mutant === undefined ? productionCode : loadCode(mutant);
-      return drawFaults(prng);
+      loaded ??= mutant === undefined ? realToystoreImplementation : loadMutatedToystore(mutant);
+      return randomToystoreFaults(prng);
     },
     safetyMs: 12_000,
     convergenceMs: 90_000,
@@ -43,13 +43,13 @@ class ToystoreSubject implements Subject {
   readonly #catalog: SimulatedCatalog;
   readonly #replicas: readonly SimulatedReplica[];
   readonly #frontEnds: readonly SimulatedFrontEnd[];
-  readonly #customers: readonly Customer[];
+  readonly #customers: readonly SimulatedCustomer[];
   readonly #troubles: ToystoreFaults;
   #events = 0;
   #lacking: string | undefined = 'not looked at yet';
 
-  constructor(simulation: Simulation, { openCatalog, ...orderCode }: Code) {
-    const plan = drawPlan(simulation.prng);
+  constructor(simulation: Simulation, { openCatalog, ...orderCode }: ToystoreImplementation) {
+    const plan = randomToystoreParameters(simulation.prng);
     const history = new ShopHistory(simulation);
     this.#history = history;
     this.#catalog = new SimulatedCatalog(simulation, plan, openCatalog);
@@ -65,7 +65,7 @@ class ToystoreSubject implements Subject {
     const options = { simulation, plan, frontEnds, history };
     this.#customers = Array.from(
       { length: plan.customers },
-      (_, at) => new Customer(`c${at + 1}`, options),
+      (_, at) => new SimulatedCustomer(`c${at + 1}`, options),
     );
     this.#troubles = new ToystoreFaults(simulation, this.#replicas, this.#catalog.machine);
   }

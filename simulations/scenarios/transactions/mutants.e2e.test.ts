@@ -1,13 +1,13 @@
 import { simulate } from 'holdfast/simulate';
 import { expect, it } from 'vitest';
-import { libraryWith, mutants } from './mutants.ts';
+import { loadMutatedTransactions, transactionsMutants } from './mutants.ts';
 import { transactionsScenario } from './scenario.ts';
 
-it.each(mutants)(
+it.each(transactionsMutants)(
   'finds the planted bug: $bug',
   async (mutant) => {
     const run = simulate({
-      ...transactionsScenario(libraryWith(mutant)),
+      ...transactionsScenario(loadMutatedTransactions(mutant)),
       seed: mutant.firstSeed,
       seeds: 500,
     });

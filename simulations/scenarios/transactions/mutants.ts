@@ -1,14 +1,14 @@
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 import type { TransactionsLibrary } from './services.ts';
 
-export interface Mutant extends SourceMutant {
+export interface TransactionsMutant extends SourceMutant {
   /** The pattern that the failure must match. */
   readonly foundBy: RegExp;
   /** Where the search begins, if an earlier seed shows another symptom of the bug. */
   readonly firstSeed?: number;
 }
 
-export const mutants: readonly Mutant[] = [
+export const transactionsMutants: readonly TransactionsMutant[] = [
   {
     name: 'early-commit',
     bug: 'participants are committed before the decision is durable',
@@ -61,5 +61,5 @@ export const mutants: readonly Mutant[] = [
   },
 ];
 
-export const libraryWith = (mutant: Mutant): TransactionsLibrary =>
+export const loadMutatedTransactions = (mutant: TransactionsMutant): TransactionsLibrary =>
   loadMutant({ folder: 'application/transactions', entry: 'index.ts' }, mutant) as TransactionsLibrary;

@@ -3,7 +3,12 @@
  * and clock jumps outlast the lease, so two coordinators often both believe that they own a transaction.
  */
 import type { Simulated, SimulateOptions } from 'holdfast/simulate';
-import { items, type Job, servicesOf, type TransactionsLibrary } from './services.ts';
+import {
+  type ScenarioTransactionInput,
+  scenarioItemIds,
+  type TransactionsLibrary,
+  transactionScenarioServices,
+} from './services.ts';
 
 /** The outcomes that clients received, by transaction. */
 interface ClientOutcomes {
@@ -15,7 +20,7 @@ interface ClientOutcomes {
 interface Logged {
   readonly id: string;
   readonly kind: string;
-  readonly input: Job;
+  readonly input: ScenarioTransactionInput;
   readonly decision?: 'commit' | 'abort';
   readonly finishedMs?: number;
   readonly steps: readonly { readonly name: string; readonly result?: unknown }[];
@@ -30,7 +35,11 @@ async function workload({ request, random, sleep }: Simulated): Promise<ClientOu
   const pick = <T>(choices: readonly T[]): T => choices[random.below(choices.length)] as T;
   const send = (service: string, method: string, path: string, json?: unknown) =>
     request(service, { method, path, json }).catch(() => undefined);
-  const start = async (name: string, key: number, job: Job): Promise<string | undefined> => {
+  const start = async (
+    name: string,
+    key: number,
+    job: ScenarioTransactionInput,
+  ): Promise<string | undefined> => {
     await sleep(random.below(50));
     const response = await send('coordinator', 'PUT', `/start/${name}/${key}`, job);
     const [id] = response?.status === 200 ? (response.json() as string[]) : [];
@@ -39,7 +48,7 @@ async function workload({ request, random, sleep }: Simulated): Promise<ClientOu
   };
   const remove = async (key: number): Promise<void> => {
     const id = await start('remove', key, {
-      n: pick(items),
+      n: pick(scenarioItemIds),
       refuser: pick(['', '', '', 'prepare a', 'prepare b']),
     });
     if (id === undefined) return;
@@ -50,7 +59,7 @@ async function workload({ request, random, sleep }: Simulated): Promise<ClientOu
   };
   const saga = async (key: number): Promise<void> => {
     const id = await start('saga', key, {
-      n: pick(items),
+      n: pick(scenarioItemIds),
       refuser: pick(['', '', '', 'first', 'b', 'pivot']),
     });
     if (id === undefined) return;
@@ -72,7 +81,7 @@ async function workload({ request, random, sleep }: Simulated): Promise<ClientOu
         !goneBefore.some((n) => seen.includes(n)),
         `Atomic visibility: ${service} shows a removed item.`,
       );
-      for (const n of items) if (!seen.includes(n)) gone.add(n);
+      for (const n of scenarioItemIds) if (!seen.includes(n)) gone.add(n);
     }
   };
   await Promise.all([remove(1), remove(2), saga(3), saga(4), read()]);
@@ -119,7 +128,7 @@ async function invariant({
 }
 
 export const transactionsScenario = (library: TransactionsLibrary): SimulateOptions<ClientOutcomes> => ({
-  services: servicesOf(library),
+  services: transactionScenarioServices(library),
   workload,
   invariant,
 });

@@ -5,20 +5,20 @@ import type * as Transactions from 'holdfast/transactions';
 
 export type TransactionsLibrary = typeof Transactions;
 
-export interface Job {
+export interface ScenarioTransactionInput {
   readonly n: number;
   /** The step or the participant that refuses. */
   readonly refuser?: string | undefined;
 }
 
-export const items = [0, 1];
+export const scenarioItemIds = [0, 1];
 
 /** The table has no unique constraint, which would hide a duplicated effect. */
 const effects = 'CREATE TABLE effects (id {id}, transaction_id TEXT, what TEXT)';
 
 interface Given {
   readonly tx: Transaction<AnyTables>;
-  readonly input: Job;
+  readonly input: ScenarioTransactionInput;
   readonly transactionId: string;
 }
 
@@ -29,7 +29,7 @@ const effect = (what: string) => async (given: Given) => {
 };
 
 function participant({ openParticipant }: TransactionsLibrary, name: string): ServiceDefinition {
-  const rows = items.map((n) => `(${n})`).join(',');
+  const rows = scenarioItemIds.map((n) => `(${n})`).join(',');
   return defineService({
     name,
     database: {
@@ -38,7 +38,7 @@ function participant({ openParticipant }: TransactionsLibrary, name: string): Se
     async http(app, context) {
       const guard = await openParticipant(app, context, {
         remove: {
-          keys: ({ n }: Job) => [`item:${n}`],
+          keys: ({ n }: ScenarioTransactionInput) => [`item:${n}`],
           prepare: effect(`prepare ${name}`),
           abort: effect(`undo prepare ${name}`),
           async commit(given: Given) {
@@ -55,7 +55,7 @@ function participant({ openParticipant }: TransactionsLibrary, name: string): Se
       const read = async (): Promise<number[]> =>
         (await context.database.selectFrom('items').select('n').execute()).map(({ n }) => n);
       app.get('/list', () => guard.read(read, keysOf));
-      app.get('/each', () => guard.wait(keysOf(items)).then(read));
+      app.get('/each', () => guard.wait(keysOf(scenarioItemIds)).then(read));
     },
   });
 }
@@ -65,8 +65,8 @@ function coordinator({
   defineTwoPhaseCommit,
   openCoordinator,
 }: TransactionsLibrary): ServiceDefinition {
-  const remove = defineTwoPhaseCommit<Job>('remove', { participants: ['a', 'b'] });
-  const saga = defineSaga<Job>('saga')
+  const remove = defineTwoPhaseCommit<ScenarioTransactionInput>('remove', { participants: ['a', 'b'] });
+  const saga = defineSaga<ScenarioTransactionInput>('saga')
     .local('first', { run: effect('first'), compensate: effect('undo first') })
     .remote('a', { service: 'a', attemptsMax: 1 })
     .sleep('timer', ({ input }) => 100 * input.n)
@@ -80,7 +80,7 @@ function coordinator({
     async http(app, context) {
       const clients = await openCoordinator(app, context, { remove, saga });
       type ById = { Params: { id: string } };
-      app.put<{ Params: { name: 'remove' | 'saga'; key: string }; Body: Job }>(
+      app.put<{ Params: { name: 'remove' | 'saga'; key: string }; Body: ScenarioTransactionInput }>(
         '/start/:name/:key',
         async ({ params: { name, key }, body }) => [await clients[name].start(body, { key })],
       );
@@ -91,7 +91,7 @@ function coordinator({
   });
 }
 
-export const servicesOf = (library: TransactionsLibrary): ServiceDefinition[] => [
+export const transactionScenarioServices = (library: TransactionsLibrary): ServiceDefinition[] => [
   coordinator(library),
   participant(library, 'a'),
   participant(library, 'b'),

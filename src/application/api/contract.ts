@@ -90,7 +90,7 @@ export interface Operation {
 export type OperationsByName = Readonly<Record<string, Operation>>;
 
 /** Where a request carries the credential that the service's `authenticate` reads. */
-export type Credential =
+export type CredentialLocation =
   | {
       readonly header: string;
       /** The word before the token in `Authorization`, such as `Bearer` or `Token`. */
@@ -102,7 +102,7 @@ export interface ApiOptions {
   /** The path below which the gateway serves the public operations. The service does not see it. */
   readonly prefix?: string | undefined;
   /** Declares that the service authenticates requests itself, so the gateway demands no token. */
-  readonly credentials?: Credential | readonly Credential[] | undefined;
+  readonly credentials?: CredentialLocation | readonly CredentialLocation[] | undefined;
   /** The schema of what the service's `errorBody` returns, for OpenAPI. */
   readonly errorBody?: Schema | undefined;
   /** The status for input that does not match its schema. The default is 400. */

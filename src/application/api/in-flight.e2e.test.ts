@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
 import { newSqlite } from '../../storage/database/testing/index.ts';
-import { inFlightShop } from './testing/in-flight.ts';
+import { shopWithUnfinishedWork } from './testing/in-flight.ts';
 import { startServices } from './testing/index.ts';
 
 it('finishes the sagas, commits and events of release 0b06e541, and keeps its schema versions', async () => {
@@ -11,7 +11,7 @@ it('finishes the sagas, commits and events of release 0b06e541, and keeps its sc
     using stored = new DatabaseSync(place.place.file);
     stored.exec(readFileSync(new URL('testing/in-flight-0b06e541.sql', import.meta.url), 'utf8'));
   }
-  const { definition, clients } = inFlightShop(false);
+  const { definition, clients } = shopWithUnfinishedWork(false);
   await using shop = await startServices([definition], { database: async () => place });
   const { order } = await clients;
   const id = await order.start({ at: new Date(0) }, { key: 'first' });

@@ -18,10 +18,10 @@ export const urlTextOf = (value: unknown): string =>
   typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value);
 
 /** Converts the fields of a URL to the schema's types. Returns one candidate for each branch of a union. */
-export type UrlReader = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
+export type UrlParameterParser = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
 
 /** Creates the reader of a URL's fields. `isPartial` means that the remaining fields are in the body. */
-export function createUrlReader(schema: Schema, isPartial: boolean): UrlReader {
+export function createUrlParameterParser(schema: Schema, isPartial: boolean): UrlParameterParser {
   const root = jsonSchemaOf(schema, 'input') ?? {};
 
   const branches = schemaAlternativesOf(root, root).map(
@@ -40,7 +40,7 @@ export function createUrlReader(schema: Schema, isPartial: boolean): UrlReader {
         jsonTypesOf(properties[name] ?? {}, root).includes('null'),
       );
 
-      return (texts: Parameters<UrlReader>[0]) => [
+      return (texts: Parameters<UrlParameterParser>[0]) => [
         ...nullable.map((name) => [name, null]),
         ...lists.map((name) => [name, []]),
         ...Object.entries(texts).map(([name, text]) => [name, (converters.get(name) ?? other)(text)]),

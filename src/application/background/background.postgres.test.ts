@@ -4,7 +4,7 @@ import { sql } from '../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { defineApi, implement } from '../api/index.ts';
 import { startServices } from '../api/testing/index.ts';
-import { SoldEvent, startBackgroundWorkService, WorkJob } from './testing/kinds.ts';
+import { BackgroundTestJob, SoldEvent, startBackgroundWorkService } from './testing/kinds.ts';
 
 /** Begins one piece of each kind of work, which lasts until `finish` is called. */
 async function beginWork(poolSize) {
@@ -81,14 +81,14 @@ it.each([undefined, true])('handles each once with shareTransaction %s', async (
       migrations: ['CREATE TABLE seen (name TEXT, n INTEGER, tx BIGINT DEFAULT txid_current())'],
     },
     publishes: [SoldEvent],
-    jobs: { work: { on: WorkJob, handle, shareTransaction } },
+    jobs: { work: { on: BackgroundTestJob, handle, shareTransaction } },
     consumers: { work: { on: SoldEvent, handle, shareTransaction } },
     handlers: {},
   });
   await using app = await startServices([shop], { database: newPostgres });
   const database = app.database('shop');
 
-  await database.enqueueAll(WorkJob, numbers);
+  await database.enqueueAll(BackgroundTestJob, numbers);
   await database.transaction().execute((tx) => tx.publish(SoldEvent, ...numbers));
   await app.runJobs();
   await app.delivered();

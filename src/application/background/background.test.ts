@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { defineApi, implement } from '../api/index.ts';
-import { startBackgroundWorkService, WorkJob } from './testing/kinds.ts';
+import { BackgroundTestJob, startBackgroundWorkService } from './testing/kinds.ts';
 
 it('jobs, consumers and steps wait as long as Retry-After asks', async () => {
   const { app, begin } = await startBackgroundWorkService(() => {
@@ -26,6 +26,6 @@ it('warns of an unknown option of a consumer or a step', async () => {
 });
 
 it('refuses shareTransaction for an effect', () => {
-  const jobs = { work: { on: WorkJob, effect() {}, shareTransaction: true } };
+  const jobs = { work: { on: BackgroundTestJob, effect() {}, shareTransaction: true } };
   expect(() => implement(defineApi('shop', {}), { jobs, handlers: {} })).toThrow('only beside handle');
 });

@@ -4,9 +4,9 @@ import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { defineApi, implement } from '../api/index.ts';
 import { startServices } from '../api/testing/index.ts';
 import { defineEvent } from './index.ts';
-import { eventsAcceptance } from './testing/acceptance.ts';
+import { defineEventAcceptanceTests } from './testing/acceptance.ts';
 
-eventsAcceptance(newPostgres);
+defineEventAcceptanceTests(newPostgres);
 
 it('delivers an event that commits after later ones, without holding those up', async () => {
   const Ticked = defineEvent('clock.ticked', z.number());

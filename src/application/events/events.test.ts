@@ -1,4 +1,4 @@
 import { newSqlite } from '../../storage/database/testing/index.ts';
-import { eventsAcceptance } from './testing/acceptance.ts';
+import { defineEventAcceptanceTests } from './testing/acceptance.ts';
 
-eventsAcceptance(newSqlite);
+defineEventAcceptanceTests(newSqlite);

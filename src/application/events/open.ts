@@ -7,7 +7,7 @@ import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { consumerStatus } from './consumer/dead-letters.ts';
 import { ConsumerGroup } from './consumer/group.ts';
 import { trimEventReceipts } from './consumer/receipts.ts';
-import type { PartitionWorkerParts } from './consumer/worker.ts';
+import type { PartitionWorkerDependencies } from './consumer/worker.ts';
 import { eventEndpoints } from './endpoints.ts';
 import { limits } from './limits.ts';
 import { eventMetrics } from './metrics.ts';
@@ -23,16 +23,16 @@ type SendPull = (
   request: RequestOptions,
 ) => Promise<{ readonly status: number; json(): unknown }>;
 
-export interface OpenedEvents {
+export interface EventRuntime {
   readonly endpoints: readonly Endpoint[];
   close(): Promise<void>;
 }
 
-export async function open(
+export async function openEventRuntime(
   service: string,
   options: AnyEventOptions,
   scope: ServiceContext,
-): Promise<OpenedEvents> {
+): Promise<EventRuntime> {
   const { publishes = [], eventRetentionMs = limits.retentionMs } = options;
   const { database, host, log } = scope;
   const plans = planConsumers(service, options);
@@ -93,7 +93,10 @@ const hints: Readonly<Record<number, string>> = {
   404: ' Does it list events in "publishes"?',
 };
 
-function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): PartitionWorkerParts['pull'] {
+function puller(
+  send: SendPull,
+  { env: { clusterKey } }: ServiceContext,
+): PartitionWorkerDependencies['pull'] {
   const headers = keyHeaders(clusterKey);
   const terms = { method: 'POST', path: eventFeedPath, headers, idempotent: true };
 

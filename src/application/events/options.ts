@@ -50,7 +50,7 @@ export interface EventOptions<Ons, Context, Tables = AnyTables> {
 export type AnyEventOptions = EventOptions<Record<string, EventType | readonly EventType[]>, never>;
 
 /** A consumer with its defaults filled in. */
-export interface ConsumerPlan {
+export interface ResolvedConsumerConfig {
   /** The name in the tables, which is the former one if there is one. */
   readonly name: string;
   /** The key in `consumers`. */
@@ -73,7 +73,7 @@ export const usesEvents = ({ publishes, consumers }: AnyEventOptions): boolean =
   publishes !== undefined || consumers !== undefined;
 
 /** @internal Checks the options of `service`, and throws `invalid_argument` for a mistake. */
-export function planConsumers(service: string, options: AnyEventOptions): ConsumerPlan[] {
+export function planConsumers(service: string, options: AnyEventOptions): ResolvedConsumerConfig[] {
   const { publishes = [], consumers = {}, eventRetentionMs = limits.retentionMs } = options;
   const foreign = publishes.find(({ source }) => source !== service);
   if (foreign !== undefined) {
@@ -109,7 +109,7 @@ const consumerOptions = [
 function planConsumer(
   name: string,
   consumer: Consumer<EventType | readonly EventType[], never>,
-): ConsumerPlan {
+): ResolvedConsumerConfig {
   const subject = `The consumer ${name}`;
   const { formerName = name } = consumer;
   for (const each of [name, formerName]) {
@@ -142,7 +142,7 @@ function planConsumer(
     types: new Map(types.map((type) => [type.name, type])),
     isTransactional: handle !== undefined,
     shareTransaction,
-    run: (handle ?? effect) as ConsumerPlan['run'],
+    run: (handle ?? effect) as ResolvedConsumerConfig['run'],
     partitions: checkWholeNumber(`partitions of ${name}`, partitions, limits.partitionsMax),
     attemptsMax: checkWholeNumber(`attemptsMax of ${name}`, attemptsMax, 1_000_000),
     backoff: {

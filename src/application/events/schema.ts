@@ -8,7 +8,7 @@ import {
 } from '../../storage/database/index.ts';
 
 /** Services may share a database, so every row names its service. */
-export interface Tables {
+export interface EventTableSchema {
   /** Invariant: the positions are exactly `trimmed + 1` to `head`, and 0 for events that have none yet. */
   holdfast_events: {
     id: Generated<number>;
@@ -70,14 +70,14 @@ export interface EventPartition {
   part: number;
 }
 
-export const eventTables = (from: Queryable): Kysely<Tables> => bookkeeping(from);
+export const eventTables = (from: Queryable): Kysely<EventTableSchema> => bookkeeping(from);
 
 /**
  * Runs a READ COMMITTED transaction. Its statements take row locks, so it needs no serializable isolation.
  */
 export function inEventTransaction<T>(
   database: Database<unknown>,
-  work: (tx: Kysely<Tables>) => Promise<T>,
+  work: (tx: Kysely<EventTableSchema>) => Promise<T>,
   accessMode?: AccessMode,
 ): Promise<T> {
   const builder = database.transaction().setIsolationLevel('read committed');

@@ -2,7 +2,7 @@ import type { Host } from '../../foundation/host/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import type { EventType } from './event.ts';
-import type { OpenedEvents } from './open.ts';
+import type { EventRuntime } from './open.ts';
 import { type AnyEventOptions, type EventOptions, planConsumers } from './options.ts';
 
 /** @internal Starts publishing and consuming without a server. Consumers get `scope`. */
@@ -10,9 +10,9 @@ export async function openEvents(
   service: string,
   options: AnyEventOptions,
   scope: ServiceContext,
-): Promise<OpenedEvents> {
+): Promise<EventRuntime> {
   // Contracts import this folder too, and should not load the database.
-  return (await import('./open.ts')).open(service, options, scope);
+  return (await import('./open.ts')).openEventRuntime(service, options, scope);
 }
 
 /** Adds events to a service made with `defineService`. `implement` takes the same options directly. */

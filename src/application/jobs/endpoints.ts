@@ -4,7 +4,7 @@ import type { Endpoint, ServiceContext } from '../service/index.ts';
 import type { JobEnqueuer } from './enqueue.ts';
 import { refuse } from './errors.ts';
 import { limits } from './limits.ts';
-import type { QueuePlan } from './options.ts';
+import type { ResolvedQueueConfig } from './options.ts';
 import type { JobRow } from './schema.ts';
 import { findJob, listJobs, queueStatus } from './status.ts';
 import type { JobStore } from './store.ts';
@@ -12,7 +12,7 @@ import { type JobsStatus, jobsPath } from './wire.ts';
 import { restoreDeduplicationKeys } from './worker/outcomes.ts';
 
 interface Parts {
-  readonly plans: readonly QueuePlan[];
+  readonly plans: readonly ResolvedQueueConfig[];
   readonly store: JobStore;
   readonly enqueuer: JobEnqueuer;
   readonly context: ServiceContext;

@@ -1,6 +1,6 @@
 import { newSqlite } from '../../storage/database/testing/index.ts';
-import { jobsAcceptance } from './testing/acceptance.ts';
-import { schedulesAcceptance } from './testing/schedules-acceptance.ts';
+import { defineJobAcceptanceTests } from './testing/acceptance.ts';
+import { defineScheduleAcceptanceTests } from './testing/schedules-acceptance.ts';
 
-jobsAcceptance(newSqlite);
-schedulesAcceptance(newSqlite);
+defineJobAcceptanceTests(newSqlite);
+defineScheduleAcceptanceTests(newSqlite);

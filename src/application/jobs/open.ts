@@ -9,14 +9,14 @@ import { queueStatus } from './status.ts';
 import { JobStore } from './store.ts';
 import { JobWorker } from './worker/worker.ts';
 
-export interface OpenedJobs {
+export interface JobRuntime {
   readonly endpoints: readonly Endpoint[];
   /** Starts running jobs, once the rest of the service is open. Jobs can be enqueued earlier. */
   start(): void;
   close(): Promise<void>;
 }
 
-export async function openJobRuntime(options: AnyJobOptions, scope: ServiceContext): Promise<OpenedJobs> {
+export async function openJobRuntime(options: AnyJobOptions, scope: ServiceContext): Promise<JobRuntime> {
   const { database, host } = scope;
   const plans = planQueues(options);
   const store = await JobStore.open(database, scope.name);

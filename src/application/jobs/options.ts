@@ -77,7 +77,7 @@ export interface JobOptions<Ons, Context, Tables = AnyTables> {
 export type AnyJobOptions = JobOptions<Record<string, JobType>, never>;
 
 /** A job type or a schedule with its defaults filled in. */
-export interface QueuePlan
+export interface ResolvedQueueConfig
   extends Pick<JobHandler<never, never>, 'concurrency' | 'groupConcurrency' | 'rate'> {
   /** The name stored in the database: `formerName` if the queue was renamed. */
   readonly name: string;
@@ -112,7 +112,7 @@ const jobKeys = [...workKeys, 'on', 'concurrency', 'groupConcurrency', 'instance
 const scheduleKeys = [...workKeys, 'cron', 'timeZone', 'everyMs', 'catchUp', 'overlap', 'formerName'];
 
 /** @internal Throws `invalid_argument` for a mistake. Cron expressions are checked at the start. */
-export function planQueues({ jobs = {}, schedules = {} }: AnyJobOptions): QueuePlan[] {
+export function planQueues({ jobs = {}, schedules = {} }: AnyJobOptions): ResolvedQueueConfig[] {
   const plans = [
     ...Object.entries(jobs).map(([label, handler]) => planJob(label, handler)),
     ...Object.entries(schedules).map(([name, schedule]) => planSchedule(name, schedule)),
@@ -124,7 +124,7 @@ export function planQueues({ jobs = {}, schedules = {} }: AnyJobOptions): QueueP
   return plans;
 }
 
-function planJob(label: string, handler: JobHandler<JobType, never>): QueuePlan {
+function planJob(label: string, handler: JobHandler<JobType, never>): ResolvedQueueConfig {
   const { on: type, concurrency, groupConcurrency, rate } = handler;
   if (!isSchema(type?.payload) || !('group' in type)) refuse(`The job ${label} needs "on" from defineJob.`);
 
@@ -158,7 +158,7 @@ function planJob(label: string, handler: JobHandler<JobType, never>): QueuePlan 
   };
 }
 
-function planSchedule(name: string, schedule: Schedule<never>): QueuePlan {
+function planSchedule(name: string, schedule: Schedule<never>): ResolvedQueueConfig {
   const { cron, timeZone, everyMs, catchUp = 'latest', overlap = 'wait', formerName = name } = schedule;
   checkJobName(formerName);
   const work = planWork(name, schedule, scheduleKeys);
@@ -213,6 +213,6 @@ function planWork(name: string, work: Work<never, never, AnyTables>, keys: reado
     timeoutMs,
     shareTransaction,
     isTransactional: handle !== undefined,
-    run: (handle ?? effect) as QueuePlan['run'],
+    run: (handle ?? effect) as ResolvedQueueConfig['run'],
   };
 }

@@ -1,4 +1,4 @@
 import { newSqlite } from '../../storage/database/testing/index.ts';
-import { recoveryAcceptance } from './testing/recovery-acceptance.ts';
+import { defineJobRecoveryTests } from './testing/recovery-acceptance.ts';
 
-recoveryAcceptance(newSqlite);
+defineJobRecoveryTests(newSqlite);

@@ -10,7 +10,7 @@ import type { ServiceContext } from '../service/index.ts';
 import { dueTimesOf, lastDueTime, type ScheduleDueTimes } from './due-times.ts';
 import type { JobEnqueuer } from './enqueue.ts';
 import { limits } from './limits.ts';
-import type { QueuePlan, ScheduleTiming } from './options.ts';
+import type { ResolvedQueueConfig, ScheduleTiming } from './options.ts';
 import { type JobStore, jobsInStateSql, type QueueRow, type RunSql } from './store.ts';
 
 interface Entry extends ScheduleTiming {
@@ -51,7 +51,7 @@ export class ScheduleRunner {
   readonly #startedMs: number;
 
   constructor(
-    plans: readonly QueuePlan[],
+    plans: readonly ResolvedQueueConfig[],
     store: JobStore,
     enqueuer: JobEnqueuer,
     context: ServiceContext,

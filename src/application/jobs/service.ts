@@ -2,11 +2,11 @@ import type { Host } from '../../foundation/host/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import { type JobType, storedJobNameOf } from './job.ts';
-import type { OpenedJobs } from './open.ts';
+import type { JobRuntime } from './open.ts';
 import { type AnyJobOptions, type JobOptions, planQueues } from './options.ts';
 
 /** @internal Opens the jobs and schedules of a service without a server. Handlers get `scope`. */
-export async function openJobs(options: AnyJobOptions, scope: ServiceContext): Promise<OpenedJobs> {
+export async function openJobs(options: AnyJobOptions, scope: ServiceContext): Promise<JobRuntime> {
   // The import is lazy because contract files import this folder too, and must not load the database code.
   return (await import('./open.ts')).openJobRuntime(options, scope);
 }

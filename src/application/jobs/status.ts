@@ -1,6 +1,6 @@
 import { parseTraceparent } from '../../network/calls/index.ts';
 import { limits } from './limits.ts';
-import type { QueuePlan } from './options.ts';
+import type { ResolvedQueueConfig } from './options.ts';
 import type { JobRow } from './schema.ts';
 import { type JobStore, jobsInStateSql } from './store.ts';
 import type { JobDetails, QueueStatus } from './wire.ts';
@@ -29,7 +29,7 @@ const dueParts: readonly [State, string?][] = [['ready'], ['suspect'], ['delayed
 /** Reads one snapshot, so that no job is missed between two states. Each count stops at `limits.countMax`. */
 export async function queueStatus(
   store: JobStore,
-  plans: readonly QueuePlan[],
+  plans: readonly ResolvedQueueConfig[],
   nowMs: number,
 ): Promise<QueueStatus[]> {
   const count = (state: State, condition = '', what = 'count(*)'): string =>

@@ -16,7 +16,7 @@ export interface StateMachineOutcome {
   readonly error?: { readonly code: string; readonly message: string };
 }
 
-export class JsonMachine<State, Command, Query> implements StateMachine {
+export class JsonStateMachine<State, Command, Query> implements StateMachine {
   readonly #definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>;
   #state: State;
 

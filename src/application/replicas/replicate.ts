@@ -36,7 +36,7 @@ export async function replicate<State extends object, Command, Result, View, Que
   context: ServiceContext,
   definition: ReplicatedDefinition<State, Command, Result, Query, View>,
 ): Promise<Replicated<Command, Result, Query, View>> {
-  const { JsonMachine } = await import('./json-machine.ts');
+  const { JsonStateMachine: JsonMachine } = await import('./json-machine.ts');
   const machine = new JsonMachine(definition);
   const log = await openLog(app, context, { machine });
 

@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
 import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
-import { participantAcceptance, sagaAcceptance } from './testing/acceptance.ts';
+import { defineParticipantTests, defineSagaAcceptanceTests } from './testing/acceptance.ts';
 
-describe('sagas on PostgreSQL', () => sagaAcceptance(newPostgres));
-describe('participants on PostgreSQL', () => participantAcceptance(newPostgres));
+describe('sagas on PostgreSQL', () => defineSagaAcceptanceTests(newPostgres));
+describe('participants on PostgreSQL', () => defineParticipantTests(newPostgres));

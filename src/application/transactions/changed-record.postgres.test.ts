@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga } from './index.ts';
-import { note, notes, pollExpectation, table } from './testing/acceptance.ts';
+import { insertTextStep, pollExpectation, readTextRows, textTableMigration } from './testing/acceptance.ts';
 import { openTransactionFixture } from './testing/stage.ts';
 
 const defaultPoolSize = 10;
@@ -14,9 +14,9 @@ async function whileWaitingForConnection(meanwhile) {
   const paid = Promise.withResolvers();
   const saga = defineSaga('order')
     .step('pay', { run: () => paid.promise, compensate: () => {} })
-    .local('finish', { run: note('t', 'finish'), compensate: note('t', 'undo') })
+    .local('finish', { run: insertTextStep('t', 'finish'), compensate: insertTextStep('t', 'undo') })
     .waitFor('reply', { timeoutMs: 60_000 });
-  const parts = { migrations: table('t'), transactions: { saga } };
+  const parts = { migrations: textTableMigration('t'), transactions: { saga } };
   const shop = await start('shop', parts);
   const further = await start('shop', { ...parts, isFurther: true });
   const id = await shop.saga.start();
@@ -34,7 +34,7 @@ it('keeps a signal that has arrived before the transaction of a local step began
   const { shop, id } = await whileWaitingForConnection(({ saga }, id) => saga.signal(id, 'reply', 'yes'));
 
   expect(await shop.saga.wait(id)).toMatchObject({ reply: 'yes' });
-  expect(await notes(shop, 't')).toEqual(['finish']);
+  expect(await readTextRows(shop, 't')).toEqual(['finish']);
   expect((await shop.saga.status(id)).steps[1].attempts).toBe(1);
   expect(shop.warnings).toEqual([]);
 });
@@ -43,7 +43,7 @@ it('does not commit a local step whose saga was cancelled before its transaction
   const { shop, id } = await whileWaitingForConnection(({ saga }, id) => saga.cancel(id));
 
   await expect(shop.saga.wait(id)).rejects.toThrow('cancelled');
-  expect(await notes(shop, 't')).toEqual([]);
+  expect(await readTextRows(shop, 't')).toEqual([]);
 });
 
 it('does not commit a local step whose saga the database has lost', async () => {
@@ -54,7 +54,7 @@ it('does not commit a local step whose saga the database has lost', async () => 
   await pollExpectation(() => shop.warnings).toContainEqual(
     expect.objectContaining({ status: 'transaction interrupted' }),
   );
-  expect(await notes(shop, 't')).toEqual([]);
+  expect(await readTextRows(shop, 't')).toEqual([]);
   expect((await sql`SELECT id FROM holdfast_shop_log`.execute(shop.database)).rows).toEqual([]);
 });
 
@@ -63,13 +63,13 @@ it('commits a local step that signals its own saga in its transaction', async ()
   const saga = defineSaga('order')
     .local('finish', {
       async run({ tx, transactionId }) {
-        await note('t', 'finish')({ tx });
+        await insertTextStep('t', 'finish')({ tx });
         await shop.saga.signal(transactionId, 'reply', 'yes', { tx });
       },
     })
     .waitFor('reply', { timeoutMs: 60_000 });
-  const shop = await start('shop', { migrations: table('t'), transactions: { saga } });
+  const shop = await start('shop', { migrations: textTableMigration('t'), transactions: { saga } });
 
   expect(await shop.saga.run(undefined, { timeoutMs: 5_000 })).toMatchObject({ reply: 'yes' });
-  expect(await notes(shop, 't')).toEqual(['finish']);
+  expect(await readTextRows(shop, 't')).toEqual(['finish']);
 });

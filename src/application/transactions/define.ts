@@ -6,9 +6,9 @@ import { unknownOptions } from '../background/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import {
   type ChildOptions,
-  type ChildrenMethod,
-  type ChildrenPlan,
-  checkChildrenPlan,
+  type ChildSagaStepConfig,
+  type ChildSagaStepKind,
+  checkChildSagaStepConfig,
   type EachChildOptions,
   type RepeatChildOptions,
   type SettledChild,
@@ -50,7 +50,7 @@ export interface StepOptions<Context> {
   readonly timeoutMs?: number | undefined;
 }
 
-export interface CodeStep<Context, Result, Declared = undefined> extends StepOptions<Context> {
+export interface CodeSagaStepOptions<Context, Result, Declared = undefined> extends StepOptions<Context> {
   run(context: Context): Result | Promise<Result>;
   /**
    * Declares that `run` never refuses after an earlier attempt has taken effect. Without it, a pivot that
@@ -86,11 +86,11 @@ export interface ParticipantCall<Context> {
 type Any = any;
 
 export type StepDefinition = { readonly name: string; readonly kind: StepKind } & Partial<
-  CodeStep<Any, unknown, Schema | undefined> &
+  CodeSagaStepOptions<Any, unknown, Schema | undefined> &
     ParticipantCall<Any> & {
       readonly waitMs: Duration<Any>;
       readonly payload: StandardSchemaV1 | undefined;
-      readonly children: ChildrenPlan;
+      readonly children: ChildSagaStepConfig;
       /** The name by which code refers to the step, if `name` is a former one. */
       readonly currentName: string;
       /** Mistakes that do not stop the service from starting. */
@@ -161,7 +161,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Adds any code. It runs at least once, so it and its compensation must be idempotent. */
   step<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
-    step: CodeStep<Given<Seen, Results, Context>, Result, Declared>,
+    step: CodeSagaStepOptions<Given<Seen, Results, Context>, Result, Declared>,
   ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
     return this.#add({ ...step, name, kind: 'step', warnings: this.#unknown(name, step, codeOptions) });
   }
@@ -169,7 +169,11 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Adds a transaction on this service's database. It commits with the saga's progress, so exactly once. */
   local<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
-    step: CodeStep<Given<Seen, Results, Context> & { readonly tx: TxOf<Context> }, Result, Declared>,
+    step: CodeSagaStepOptions<
+      Given<Seen, Results, Context> & { readonly tx: TxOf<Context> },
+      Result,
+      Declared
+    >,
   ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
     return this.#add({ ...step, name, kind: 'local', warnings: this.#unknown(name, step, codeOptions) });
   }
@@ -243,11 +247,11 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
 
   #addChildren(
     name: string,
-    method: ChildrenMethod,
+    method: ChildSagaStepKind,
     options: StepOptions<Any>,
   ): Saga<Input, Any, Context, Seen, Any> {
-    const children = options as ChildrenPlan;
-    checkChildrenPlan(`The step ${name} of ${this.name}`, method, children);
+    const children = options as ChildSagaStepConfig;
+    checkChildSagaStepConfig(`The step ${name} of ${this.name}`, method, children);
 
     const { when, formerName } = options;
     return this.#add({ name, kind: 'children', children, formerName, ...(when && { when }) });

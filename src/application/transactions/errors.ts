@@ -6,7 +6,7 @@ import {
   recognizeAcrossCopies,
 } from '../../foundation/std/index.ts';
 import type { Failure } from './core/record.ts';
-import type { AttemptDelivery, StepOutcome } from './core/saga.ts';
+import type { AttemptDeliveryStatus, StepOutcome } from './core/saga.ts';
 import type { StepDefinition } from './define.ts';
 import { limits } from './limits.ts';
 
@@ -52,13 +52,13 @@ const refusalCodes: readonly ErrorCode[] = [
 ];
 
 /** Returns the refusal that a step has thrown, or undefined for an error that is worth another attempt. */
-export function refusalFromError(error: unknown): Failure | undefined {
+export function stepRefusalFromError(error: unknown): Failure | undefined {
   if (!(error instanceof HoldfastError) || !refusalCodes.includes(error.code)) return undefined;
   const { code, message, reason, data } = error as HoldfastError & Pick<Failure, 'reason' | 'data'>;
   return { code, message: message.slice(0, limits.errorLengthMax), reason, data: toJson(data).json };
 }
 
-export function deliveryFromError(error: unknown): AttemptDelivery | undefined {
+export function deliveryStatusFromError(error: unknown): AttemptDeliveryStatus | undefined {
   if (error instanceof HoldfastError) {
     if (!error.mayHaveExecuted) return 'unsent';
     return error.code === 'deadline_exceeded' || error.code === 'unavailable' ? 'cut off' : undefined;
@@ -81,13 +81,17 @@ export const errorText = (error: unknown): string => describeError(error).slice(
 export const usageError = (text: string): HoldfastError => new HoldfastError('internal', text);
 
 /** Converts what a step's code has thrown. A step is irreversible if it is a pivot or a final step. */
-export function outcomeOfError(error: unknown, step: StepDefinition, isIrreversible: boolean): StepOutcome {
-  const failure = refusalFromError(error);
+export function stepOutcomeFromError(
+  error: unknown,
+  step: StepDefinition,
+  isIrreversible: boolean,
+): StepOutcome {
+  const failure = stepRefusalFromError(error);
   if (failure) return { type: 'refused', failure, isConclusive: step.isRefusalConclusive };
 
   // Other steps are compensated even if the failed call was never sent, because they may have made earlier
   // calls.
-  const delivery = deliveryFromError(error);
+  const delivery = deliveryStatusFromError(error);
   const reach = delivery === 'unsent' && !isIrreversible ? undefined : delivery;
   return { type: 'failed', error: errorText(error), attemptsMax: step.attemptsMax, reach };
 }

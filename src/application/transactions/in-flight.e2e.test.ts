@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { startServices } from '../api/testing/index.ts';
 import { defineSaga } from './index.ts';
-import { inFlightShop } from './testing/in-flight.ts';
+import { shopWithUnfinishedSagas } from './testing/in-flight.ts';
 
 const child = defineSaga('child').local('write', {
   run: ({ tx }) => tx.insertInto('notes').values({ saga: 'child' }).execute(),
@@ -20,7 +20,7 @@ it.each([
     stored.exec(readFileSync(new URL('testing/in-flight-d9fa2841.sql', import.meta.url), 'utf8'));
   }
 
-  const { Shop, service } = inFlightShop(false, extend);
+  const { Shop, service } = shopWithUnfinishedSagas(false, extend);
   await using app = await startServices([service], { database: async () => place });
   await app.client(Shop).order('reply');
   const all = (table) => app.database('shop').selectFrom(table).selectAll().execute();

@@ -3,7 +3,14 @@ import { errorCodes, HoldfastError } from '../../foundation/std/index.ts';
 import { sql } from '../../storage/database/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { defineSaga, defineTwoPhaseCommit } from './index.ts';
-import { note, notes, pollExpectation, request, table, throwRefusal } from './testing/acceptance.ts';
+import {
+  insertTextStep,
+  participantStepRequest,
+  pollExpectation,
+  readTextRows,
+  textTableMigration,
+  throwStepRefusal,
+} from './testing/acceptance.ts';
 import { openTransactionFixture } from './testing/stage.ts';
 import { transactionPaths } from './wire.ts';
 
@@ -16,13 +23,16 @@ const inTurn =
     (attempts.length > 1 ? attempts.shift() : attempts[0])(given);
 const unsent = () => Promise.reject(new HoldfastError('unavailable', 'No.', { mayHaveExecuted: false }));
 const hang = () => new Promise(() => {});
-const held = defineSaga('held').local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') });
+const held = defineSaga('held').local('hold', {
+  run: insertTextStep('t', 'hold'),
+  compensate: insertTextStep('t', 'free'),
+});
 
 const metricsOf = async (shop) => (await shop.send('/metrics')).text();
 
 async function shopWith(transactions, actions) {
   const start = await openTransactionFixture(newSqlite, ['shop']);
-  const shop = await start('shop', { migrations: table('t'), transactions, actions });
+  const shop = await start('shop', { migrations: textTableMigration('t'), transactions, actions });
   const operate = (id, action, body) => shop.send(`${transactionPaths.transactions}/${id}/${action}`, body);
   return { ...shop, start, operate };
 }
@@ -39,11 +49,11 @@ describe('a step at the end without a compensation', () => {
     expect(await shop.saga.cancel(id)).toBe(false);
     gate.resolve();
     await shop.saga.wait(id);
-    expect(await notes(shop, 't')).toEqual(['hold']);
+    expect(await readTextRows(shop, 't')).toEqual(['hold']);
   });
 
   it('a final step is not given up after an attempt has timed out', async () => {
-    const run = inTurn(hang, throwRefusal, () => 'shipped');
+    const run = inTurn(hang, throwStepRefusal, () => 'shipped');
     const shop = await shopWith({ saga: held.step('ship', { run, timeoutMs: 10, attemptsMax: 1 }) });
     expect(await shop.saga.run()).toEqual({ ship: 'shipped' });
   });
@@ -59,13 +69,13 @@ describe('a step at the end without a compensation', () => {
   });
 
   it('a final step is neither cancelled nor aborted by a refusal after any failed attempt', async () => {
-    const shop = await shopWith({ saga: held.step('ship', { run: inTurn(fail, throwRefusal) }) });
+    const shop = await shopWith({ saga: held.step('ship', { run: inTurn(fail, throwStepRefusal) }) });
     const id = await shop.saga.start();
     await pollExpectation(async () => (await shop.saga.status(id)).steps[1].error).toMatch(
       /may have taken effect/,
     );
     expect(await shop.saga.cancel(id)).toBe(false);
-    expect(await notes(shop, 't')).toEqual(['hold']);
+    expect(await readTextRows(shop, 't')).toEqual(['hold']);
   });
 
   it.each([
@@ -78,7 +88,7 @@ describe('a step at the end without a compensation', () => {
       const error = await shop.saga.run().catch((thrown) => thrown);
       expect(error).toMatchObject({ code: 'unknown', message: expect.stringContaining('ship may remain') });
       expect((await shop.saga.status(error.transactionId)).state).toBe('abandoned');
-      expect(await notes(shop, 't')).toEqual(['hold', 'free']);
+      expect(await readTextRows(shop, 't')).toEqual(['hold', 'free']);
       expect(shop.warnings).toMatchObject([{ status: 'saga given up' }]);
     },
   );
@@ -97,25 +107,28 @@ describe('a step at the end without a compensation', () => {
   it('a saga completes if its remote final step took effect before it was given up', async () => {
     const gate = Promise.withResolvers();
     const saga = held.remote('x', { service: 'shop', timeoutMs: 300, attemptsMax: 1 });
-    const shop = await shopWith({ saga }, { x: { run: note('t', 'x'), after: () => gate.promise } });
+    const shop = await shopWith(
+      { saga },
+      { x: { run: insertTextStep('t', 'x'), after: () => gate.promise } },
+    );
     const id = await shop.saga.start();
     await pollExpectation(() => shop.saga.status(id)).toMatchObject({ state: 'compensating' });
     await expect(shop.saga.wait(id, { timeoutMs: 1 })).rejects.toMatchObject({ httpStatus: 504 });
     gate.resolve();
     await shop.saga.wait(id);
-    expect(await notes(shop, 't')).toEqual(['hold', 'x']);
+    expect(await readTextRows(shop, 't')).toEqual(['hold', 'x']);
   });
 });
 
 describe('a pivot that refuses', () => {
   it.each([
-    ['at its first attempt', { run: throwRefusal }],
-    ['after an attempt that was not sent', { run: inTurn(unsent, throwRefusal) }],
-    ['conclusively', { run: inTurn(fail, throwRefusal), isRefusalConclusive: true }],
+    ['at its first attempt', { run: throwStepRefusal }],
+    ['after an attempt that was not sent', { run: inTurn(unsent, throwStepRefusal) }],
+    ['conclusively', { run: inTurn(fail, throwStepRefusal), isRefusalConclusive: true }],
   ])('a pivot aborts the saga if it refuses %s', async (_, step) => {
     const shop = await shopWith({ saga: held.step('pay', { ...step, pivot: true }) });
     await expect(shop.saga.run()).rejects.toMatchObject({ code: 'already_exists', step: 'pay' });
-    expect(await notes(shop, 't')).toEqual(['hold', 'free']);
+    expect(await readTextRows(shop, 't')).toEqual(['hold', 'free']);
   });
 
   it.each([
@@ -125,20 +138,20 @@ describe('a pivot that refuses', () => {
     'a pivot that refuses after an unknown outcome is retried until an operator chooses %s',
     async (action, state, left) => {
       const shop = await shopWith({
-        saga: held.step('pay', { run: inTurn(fail, throwRefusal), pivot: true }),
+        saga: held.step('pay', { run: inTurn(fail, throwStepRefusal), pivot: true }),
       });
       const id = await shop.saga.start();
       await pollExpectation(async () => (await shop.saga.status(id)).steps[1].error).toMatch(
         /may have taken effect/,
       );
-      expect(await notes(shop, 't')).toEqual(['hold']);
+      expect(await readTextRows(shop, 't')).toEqual(['hold']);
       const body = { step: 'pay', reason: 'Asked the bank.' };
       await pollExpectation(async () => (await shop.operate(id, action, body)).status).toBe(200);
       await pollExpectation(() => shop.saga.status(id)).toMatchObject({
         state,
         resolutions: [{ action, ...body }],
       });
-      expect(await notes(shop, 't')).toEqual(left);
+      expect(await readTextRows(shop, 't')).toEqual(left);
       expect(shop.warnings).toContainEqual(expect.objectContaining({ action, ...body }));
     },
   );
@@ -157,7 +170,7 @@ it('compensates a step that ran before a deployment gave it a false condition', 
   await old.saga.wait(id, { until: 'pay' });
   await old.stop();
   const shop = await old.start('shop', {
-    migrations: table('t'),
+    migrations: textTableMigration('t'),
     transactions: release({ when: () => false }),
   });
   await shop.saga.cancel(id);
@@ -197,7 +210,7 @@ it('logs a saga that is given up, and responds 409 instead of 503 when its key i
 
 it('ends as abandoned, with the other steps compensated, when an operator skips a compensation', async () => {
   const shop = await shopWith({
-    saga: held.step('pay', { run() {}, compensate: throwRefusal }).step('x', { run: throwRefusal }),
+    saga: held.step('pay', { run() {}, compensate: throwStepRefusal }).step('x', { run: throwStepRefusal }),
   });
   const id = await shop.saga.start();
   await pollExpectation(() => shop.saga.status(id)).toMatchObject({
@@ -214,11 +227,11 @@ it('ends as abandoned, with the other steps compensated, when an operator skips 
     state: 'abandoned',
     resolutions: [{ action: 'skip', step: 'pay', reason: 'The account is closed.' }],
   });
-  expect(await notes(shop, 't')).toEqual(['hold', 'free']);
+  expect(await readTextRows(shop, 't')).toEqual(['hold', 'free']);
 });
 
 describe('locks', () => {
-  const x = { keys: () => ['k'], commit: note('t', 'commit'), abort: fail };
+  const x = { keys: () => ['k'], commit: insertTextStep('t', 'commit'), abort: fail };
   const both = defineTwoPhaseCommit('x', { participants: ['shop'] });
   const release = async (shop, id, body) =>
     (await shop.send(`${transactionPaths.locks}/${id}/release`, { reason: 'Log lost.', ...body })).status;
@@ -228,13 +241,13 @@ describe('locks', () => {
     [{ outcome: 'abort', skipHandler: true }, []],
   ])('locks whose coordinator log is lost are released by an operator with %j', async (body, left) => {
     const shop = await shopWith({ both }, { x });
-    const { id } = request('prepare');
-    await shop.send(transactionPaths.participant, request('prepare'));
+    const { id } = participantStepRequest('prepare');
+    await shop.send(transactionPaths.participant, participantStepRequest('prepare'));
     expect(await (await shop.send(transactionPaths.locks)).json()).toMatchObject([{ id, keyCount: 1 }]);
     expect(await release(shop, id, { outcome: 'abort' })).toBe(409);
     expect([await release(shop, id, body), await release(shop, id, body)]).toEqual([200, 404]);
     await shop.guard.wait(['k']);
-    expect(await notes(shop, 't')).toEqual(left);
+    expect(await readTextRows(shop, 't')).toEqual(left);
     const { data } = await shop.database.selectFrom('holdfast_shop_steps').selectAll().executeTakeFirst();
     expect(JSON.parse(data).resolution).toMatchObject({ reason: 'Log lost.' });
     expect(shop.warnings[0]).toMatchObject({ status: 'action failed', error: expect.any(Error) });
@@ -253,16 +266,16 @@ describe('locks', () => {
     const steps = () => shop.database.selectFrom('holdfast_shop_steps').selectAll().executeTakeFirst();
     const after = () => shop.database.updateTable('holdfast_shop_steps').set(prepared).execute();
     const shop = await shopWith({ both }, { x: { ...x, after } });
-    await shop.send(transactionPaths.participant, request('prepare'));
+    await shop.send(transactionPaths.participant, participantStepRequest('prepare'));
     const prepared = await steps();
-    const response = await shop.send(transactionPaths.participant, request('commit'));
+    const response = await shop.send(transactionPaths.participant, participantStepRequest('commit'));
     expect(await response.json()).toMatchObject({ type: 'failed' });
     expect(await (await shop.send(transactionPaths.locks)).json()).toHaveLength(1);
   });
 
   it('locks make a guarded call fail with 503, and report their age', async () => {
     const shop = await shopWith({ both }, { x });
-    await shop.send(transactionPaths.participant, request('prepare'));
+    await shop.send(transactionPaths.participant, participantStepRequest('prepare'));
     const checked = shop.database.transaction().execute((tx) => shop.guard.check(tx, ['k']));
     await expect(checked).rejects.toMatchObject({ httpStatus: 503 });
     await pollExpectation(() => metricsOf(shop)).toMatch(/^holdfast_transactions_lock_age_seconds (?!0$)/m);
@@ -282,7 +295,7 @@ describe('locks', () => {
       data: '{',
     }));
     await shop.database.insertInto('holdfast_shop_steps').values(old).execute();
-    await shop.send(transactionPaths.participant, request('prepare', { log }));
+    await shop.send(transactionPaths.participant, participantStepRequest('prepare', { log }));
     await pollExpectation(async () => (await shop.send(transactionPaths.locks)).json()).toEqual([]);
   });
 });
@@ -325,7 +338,11 @@ it('a stuck saga is logged, counted, listed first without its input, and retried
   const list = await (await shop.send(transactionPaths.transactions)).text();
   expect(JSON.parse(list)).toMatchObject([{ id, state: 'stuck' }, { state: 'committed' }]);
   expect(list).not.toContain('secret');
-  const other = await shop.start('shop', { migrations: table('t'), transactions, isFurther: true });
+  const other = await shop.start('shop', {
+    migrations: textTableMigration('t'),
+    transactions,
+    isFurther: true,
+  });
   await pollExpectation(() => metricsOf(other)).toMatch(/^holdfast_transactions_stuck 1$/m);
   await shop.operate(id, 'retry', {});
   await shop.saga.wait(id, { timeoutMs: 10_000 });

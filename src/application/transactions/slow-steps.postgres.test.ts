@@ -2,7 +2,13 @@ import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres, PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga } from './index.ts';
-import { note, notes, pollExpectation, request, table } from './testing/acceptance.ts';
+import {
+  insertTextStep,
+  participantStepRequest,
+  pollExpectation,
+  readTextRows,
+  textTableMigration,
+} from './testing/acceptance.ts';
 import { openTransactionFixture } from './testing/stage.ts';
 import { transactionPaths } from './wire.ts';
 
@@ -11,15 +17,15 @@ async function slowShop() {
   const start = await openTransactionFixture(newPostgres, ['shop']);
   const step = { runs: 0, isReleased: false };
   const saga = defineSaga('slow')
-    .local('pay', { run: note('t', 'pay'), compensate: note('t', 'refund') })
+    .local('pay', { run: insertTextStep('t', 'pay'), compensate: insertTextStep('t', 'refund') })
     .local('finish', {
       async run({ tx }) {
-        await note('t', 'finish')({ tx });
+        await insertTextStep('t', 'finish')({ tx });
         step.runs += 1;
         while (!step.isReleased) await sql`SELECT pg_sleep(0.02)`.execute(tx);
       },
     });
-  const parts = { migrations: table('t'), transactions: { saga } };
+  const parts = { migrations: textTableMigration('t'), transactions: { saga } };
   const shop = await start('shop', parts);
   const id = await shop.saga.start();
   await pollExpectation(() => step.runs).toBe(1);
@@ -33,7 +39,7 @@ it('leaves a local step that outlasts the lease to its owner', async () => {
   expect((await shop.saga.status(id)).steps[1].attempts).toBe(1);
   step.isReleased = true;
   await shop.saga.wait(id);
-  expect(await notes(shop, 't')).toEqual(['pay', 'finish']);
+  expect(await readTextRows(shop, 't')).toEqual(['pay', 'finish']);
 });
 
 it('rolls back a local step whose saga is cancelled while it runs', async () => {
@@ -41,26 +47,26 @@ it('rolls back a local step whose saga is cancelled while it runs', async () => 
   expect(await shop.saga.cancel(id)).toBe(true);
   step.isReleased = true;
   await expect(shop.saga.wait(id)).rejects.toThrow('cancelled');
-  expect(await notes(shop, 't')).toEqual(['pay', 'refund']);
+  expect(await readTextRows(shop, 't')).toEqual(['pay', 'refund']);
 });
 
 it('blocks a guarded read while a commit is visible on a replica but not yet on the primary', async () => {
   const cluster = await PostgresCluster.start({ replicas: 1 });
   const start = await openTransactionFixture(async () => cluster, ['a']);
   const a = await start('a', {
-    migrations: table('t'),
-    actions: { x: { keys: () => ['k'], commit: note('t', 'x') } },
+    migrations: textTableMigration('t'),
+    actions: { x: { keys: () => ['k'], commit: insertTextStep('t', 'x') } },
   });
-  await a.send(transactionPaths.participant, request('prepare'));
+  await a.send(transactionPaths.participant, participantStepRequest('prepare'));
   const requireReplica = async (names) => {
     await cluster.primary.ask(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
     await cluster.primary.ask('SELECT pg_reload_conf()');
   };
   await requireReplica('absent');
   await cluster.primary.until("(SELECT sync_state FROM pg_stat_replication) = 'async'");
-  const committing = a.send(transactionPaths.participant, request('commit'));
+  const committing = a.send(transactionPaths.participant, participantStepRequest('commit'));
   await cluster.replicas[0].until('(SELECT count(*) FROM t) = 1');
-  const read = a.guard.wait(['k']).then(() => notes(a, 't'));
+  const read = a.guard.wait(['k']).then(() => readTextRows(a, 't'));
   await cluster.primary.ask('SELECT pg_sleep(0.3)');
   await requireReplica('');
   expect(await read).toEqual(['x']);

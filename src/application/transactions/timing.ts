@@ -3,7 +3,7 @@ import { currentContext } from '../../network/calls/index.ts';
 import { limits } from './limits.ts';
 
 /** When waiting ends: shortly before the deadline of the current request, or else after `defaultMs`. */
-export function waitEndMs(clock: Clock, defaultMs: number): number {
+export function transactionWaitDeadlineMs(clock: Clock, defaultMs: number): number {
   const deadlineMs = currentContext()?.deadlineMs;
   return deadlineMs === undefined ? clock.nowMs() + defaultMs : deadlineMs - limits.deadlineMarginMs;
 }

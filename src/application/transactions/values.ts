@@ -26,13 +26,16 @@ export async function toStorableValue(
   throw usageError(`${what} has ${length} characters as JSON, and may have ${limits.valueLengthMax}.`);
 }
 
-export type StoredResult = Pick<StepRecord, 'result' | 'lost'>;
+export type StoredStepResult = Pick<StepRecord, 'result' | 'lost'>;
 
 /**
  * Never rejects, because the step has had its effect and its return value is often incidental. Fields that
  * cannot be stored are listed, so that `defineStepResult` makes reading them throw.
  */
-export async function storableResult(schema: Schema | undefined, value: unknown): Promise<StoredResult> {
+export async function toStorableStepResult(
+  schema: Schema | undefined,
+  value: unknown,
+): Promise<StoredStepResult> {
   try {
     if (isVast(value)) throw usageError(`It has more than ${limits.valueLengthMax} fields.`);
     if (schema !== undefined) return { result: await toStorableValue(schema, value, 'It') };
@@ -46,7 +49,11 @@ export async function storableResult(schema: Schema | undefined, value: unknown)
 }
 
 /** Sets `results[name]`. Reading a field that was lost throws an error that names it. */
-export function defineStepResult(results: object, name: string, { result, lost = [] }: StoredResult): void {
+export function defineStepResult(
+  results: object,
+  name: string,
+  { result, lost = [] }: StoredStepResult,
+): void {
   if (result !== undefined) {
     Object.defineProperty(results, name, {
       value: result,
@@ -60,13 +67,13 @@ export function defineStepResult(results: object, name: string, { result, lost =
     const parent = at(results, path.slice(0, -1));
     if (typeof parent !== 'object' || parent === null) continue;
     const get = (): never => {
-      throw usageError(describeLostFields(name, [problem]));
+      throw usageError(describeUnstoredResultFields(name, [problem]));
     };
     Object.defineProperty(parent, path.at(-1) as string, { get, enumerable: false, configurable: true });
   }
 }
 
-export const describeLostFields = (step: string, lost: readonly FieldProblem[]): string =>
+export const describeUnstoredResultFields = (step: string, lost: readonly FieldProblem[]): string =>
   `The result of ${step} was not stored in full: ${describeProblems(lost)}`;
 
 const pathOf = (field: string): string[] => (field === '' ? [] : field.split('.'));

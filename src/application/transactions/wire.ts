@@ -3,9 +3,9 @@ import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError, locksPath, transactionsPath } from '../../foundation/std/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import type { Failure } from './core/record.ts';
-import type { AttemptDelivery } from './core/saga.ts';
+import type { AttemptDeliveryStatus } from './core/saga.ts';
 import { limits } from './limits.ts';
-import type { StoredResult } from './values.ts';
+import type { StoredStepResult } from './values.ts';
 
 export { locksPath, transactionsPath };
 
@@ -46,10 +46,10 @@ export const StepRequest = z.object({
 export type StepRequest = z.infer<typeof StepRequest>;
 
 export type StepResponse =
-  | ({ readonly type: 'done' } & StoredResult)
-  | ({ readonly type: 'kept' } & StoredResult)
+  | ({ readonly type: 'done' } & StoredStepResult)
+  | ({ readonly type: 'kept' } & StoredStepResult)
   | { readonly type: 'refused'; readonly failure: Failure }
-  | { readonly type: 'failed'; readonly error: string; readonly reach?: AttemptDelivery | undefined };
+  | { readonly type: 'failed'; readonly error: string; readonly reach?: AttemptDeliveryStatus | undefined };
 
 const reason = z.string().trim().min(1).max(limits.errorLengthMax);
 
@@ -75,7 +75,7 @@ export interface HeldLocks {
 export const DecisionInquiry = z.object({ log: id, ids: z.array(id).max(1_000) });
 
 /** A transaction that the log does not have is left out. */
-export type InquiryResponse = Readonly<Record<string, 'commit' | 'abort' | 'undecided'>>;
+export type DecisionInquiryResponse = Readonly<Record<string, 'commit' | 'abort' | 'undecided'>>;
 
 /** Sends an idempotent request to an internal endpoint. Rejects unless the status is 200. */
 export async function postInternalRequest<Response>(

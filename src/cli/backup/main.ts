@@ -5,22 +5,22 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { must } from '../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { PauseCommands, PauseProcessArguments, PauseProcessReport } from './pause.ts';
+import type { BackupPauseCommands, BackupPauseHelperArguments, BackupPauseHelperReport } from './pause.ts';
 
-const order = JSON.parse(must(process.argv[2], 'an order')) as PauseProcessArguments;
+const order = JSON.parse(must(process.argv[2], 'an order')) as BackupPauseHelperArguments;
 // Signals are ignored, because a service manager signals every process of a job, and this one must still
 // restart the services.
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => {});
 const gone = process.connected ? once(process, 'disconnect') : Promise.resolve();
 
 /** Sends a report, and waits until the backup responds or ends. */
-async function report(problem: PauseProcessReport['problem']): Promise<void> {
+async function report(problem: BackupPauseHelperReport['problem']): Promise<void> {
   if (process.connected) process.send?.({ problem }, () => {});
   await Promise.race([once(process, 'message'), gone]);
 }
 
 /** Runs every command, and returns for each what went wrong, if anything. */
-function run(commands: PauseCommands['stop']): (string | undefined)[] {
+function run(commands: BackupPauseCommands['stop']): (string | undefined)[] {
   return commands.map(([program, ...args]) => {
     const { status, error, stderr } = spawnSync(program, args, { cwd: order.folder, encoding: 'utf8' });
     if (status === 0) return undefined;

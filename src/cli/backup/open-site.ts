@@ -6,7 +6,7 @@ import type { CommandInvocation } from '../invocation.ts';
 import { findWorkspace } from '../workspace.ts';
 import { ComposeDataLocation } from './compose-site.ts';
 import type { ProjectDataLocation } from './site.ts';
-import { UpDataLocation } from './up-site.ts';
+import { LocalDataFolderLocation } from './up-site.ts';
 
 /**
  * Returns the data location that the options select. If the config is invalid, prints the problems and
@@ -24,5 +24,5 @@ export async function openDataLocation(
     return ComposeDataLocation.open(compose, loaded?.ok ? loaded.topology.processes : []);
   }
   const project = await loadProject(invocation);
-  return project && new UpDataLocation(project, environment);
+  return project && new LocalDataFolderLocation(project, environment);
 }

@@ -5,7 +5,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 type Command = readonly [program: string, ...args: string[]];
 
 /** The commands that stop the processes which write data, and the commands that start them again. */
-export interface PauseCommands {
+export interface BackupPauseCommands {
   readonly folder: string;
   readonly stop: readonly Command[];
   readonly start: readonly Command[];
@@ -15,12 +15,12 @@ export interface PauseCommands {
  * The argument of the process that stops and restarts the services. It deletes `draft` if that file remains
  * after the backup.
  */
-export interface PauseProcessArguments extends PauseCommands {
+export interface BackupPauseHelperArguments extends BackupPauseCommands {
   readonly draft: string;
 }
 
 /** What the helper process sends after the `stop` commands, and again after the `start` commands. */
-export interface PauseProcessReport {
+export interface BackupPauseHelperReport {
   readonly problem?: string | undefined;
 }
 
@@ -29,8 +29,8 @@ export interface PauseProcessReport {
  * they run in order and to the end even if this one is killed. Resolves to the error of the `start` commands,
  * if any.
  */
-export async function whilePaused(
-  order: PauseProcessArguments,
+export async function runWithServicesStopped(
+  order: BackupPauseHelperArguments,
   work: () => Promise<void>,
 ): Promise<string | undefined> {
   const guard = fork(new URL('./main.ts', import.meta.url), [JSON.stringify(order)], {
@@ -38,11 +38,13 @@ export async function whilePaused(
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     execArgv: [],
   });
-  const lost: PauseProcessReport = { problem: 'the process that stops and starts the services has died.' };
+  const lost: BackupPauseHelperReport = {
+    problem: 'the process that stops and starts the services has died.',
+  };
   const gone = once(guard, 'disconnect').then(() => [lost]);
-  const report = async (): Promise<PauseProcessReport> =>
+  const report = async (): Promise<BackupPauseHelperReport> =>
     (await Promise.race([once(guard, 'message'), gone]))[0];
-  let started: PauseProcessReport;
+  let started: BackupPauseHelperReport;
   try {
     const { problem } = await report();
     if (problem) throw new HoldfastError('unavailable', `The services could not be stopped: ${problem}`);

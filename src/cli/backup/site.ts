@@ -1,7 +1,7 @@
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 import type { BackupContents, BackupManifest, BackupStoreReader } from './archive.ts';
 import type { ArchiveEntry } from './entries.ts';
-import type { PauseCommands } from './pause.ts';
+import type { BackupPauseCommands } from './pause.ts';
 
 /** Where a project's data is: the data folder of `up`, or the volumes of a Compose stack. */
 export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'project' | 'services'> {
@@ -18,7 +18,7 @@ export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'proj
 export interface BackupPlan {
   readonly stores: string[];
   /** What must be stopped so that all stores are copied in one state. */
-  readonly pause: PauseCommands;
+  readonly pause: BackupPauseCommands;
   entriesOf(store: string): AsyncIterable<ArchiveEntry>;
   /**
    * Returns undefined if a process that writes data is running. Otherwise returns a fingerprint, which

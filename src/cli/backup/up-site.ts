@@ -15,7 +15,7 @@ import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { fillVariables } from '../../operations/topology/index.ts';
-import { notRunningText } from '../commands/not-running.ts';
+import { supervisorNotRunningText } from '../commands/not-running.ts';
 import type { Project } from '../commands/project.ts';
 import { limits } from '../limits.ts';
 import { type ControlClient, findRunningSupervisor } from '../up/driver/control-client.ts';
@@ -39,7 +39,7 @@ const staging = '.restored';
 const isCache = (store: string, name: string): boolean => store === 'engines' && /^redis-\d$/.test(name);
 
 /** The data folder of `holdfast up`. */
-export class UpDataLocation implements ProjectDataLocation {
+export class LocalDataFolderLocation implements ProjectDataLocation {
   readonly kind = 'up';
   readonly name: string;
   readonly project: string | null;
@@ -196,7 +196,7 @@ export class UpDataLocation implements ProjectDataLocation {
     const found = await findRunningSupervisor(this.#folder);
     if (found.kind === 'running') return found.client;
     if (found.kind === 'locked') {
-      throw new HoldfastError('failed_precondition', notRunningText(found, this.#folder));
+      throw new HoldfastError('failed_precondition', supervisorNotRunningText(found, this.#folder));
     }
     makeDataFolder(this.#folder);
     const { pid } = process;

@@ -3,14 +3,14 @@ import type { ProcessAction } from '../../operations/control/index.ts';
 import { type CommandInvocation, commandError, exitCodes, UsageError } from '../invocation.ts';
 import { actionWarnings } from '../up/core/action-warnings.ts';
 import { withUndoCommand } from '../up/core/describe.ts';
-import { requireRunningUp } from './not-running.ts';
+import { requireRunningSupervisor } from './not-running.ts';
 
 /** Has the running `up` carry out one action. Resolves to the exit code. */
 export async function runProcessAction(
   action: ProcessAction,
   { args, dataFolder, out, err }: CommandInvocation,
 ): Promise<number> {
-  const { client, list } = await requireRunningUp(dataFolder);
+  const { client, list } = await requireRunningSupervisor(dataFolder);
   err.lines(actionWarnings(action, list.processes, args));
   const { results } = await client.act({ action, names: args }).catch((error: unknown) => {
     if (!(error instanceof HoldfastError)) throw commandError('holdfast up ended before it was done.');

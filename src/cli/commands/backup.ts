@@ -6,7 +6,7 @@ import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { verifyArchive, writeArchive } from '../backup/archive.ts';
 import { syncFolder } from '../backup/files.ts';
 import { openDataLocation } from '../backup/open-site.ts';
-import { whilePaused } from '../backup/pause.ts';
+import { runWithServicesStopped } from '../backup/pause.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
 import { backedUpFolders } from '../backup/up-site.ts';
 import { type CommandInvocation, commandError, exitCodes, type RunCommand } from '../invocation.ts';
@@ -55,7 +55,7 @@ async function backUp(site: ProjectDataLocation, file: string): Promise<string |
   const draft = `${file}.${randomUUID().slice(0, 8)}.partial`;
   const handle = await open(draft, 'wx+', 0o600);
   try {
-    const problem = await whilePaused({ ...pause, draft }, async () => {
+    const problem = await runWithServicesStopped({ ...pause, draft }, async () => {
       const before = await stoppedState();
       const createdAt = new Date().toISOString();
       await writeArchive(handle, { kind, project, services, createdAt, stores }, entriesOf);

@@ -1,7 +1,7 @@
 import { isProcessRowRunning, type ProcessRow } from '../../operations/control/index.ts';
 import { commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { plural, suggestName } from '../terminal/text.ts';
-import { upstreamLines } from '../terminal/upstream-table.ts';
+import { formatUpstreamTable } from '../terminal/upstream-table.ts';
 import { findCluster } from './cluster.ts';
 import { explainUpstreams, listRegistrations } from './explained.ts';
 
@@ -25,7 +25,7 @@ export const run: RunCommand = async (invocation) => {
   if (options.json) return;
   for (const [index, { caller, upstreams }] of callers.entries()) {
     if (index > 0) out.line();
-    out.lines(upstreams.flatMap((upstream) => upstreamLines(out, caller, upstream)));
+    out.lines(upstreams.flatMap((upstream) => formatUpstreamTable(out, caller, upstream)));
   }
 };
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
-import { describeCertificate, identityHost } from '../../foundation/tls/index.ts';
+import { describeCertificate, serviceIdentityDnsName } from '../../foundation/tls/index.ts';
 import { issueCertificate } from '../../foundation/tls/issue/index.ts';
 import {
   caLifetimeDays,
@@ -36,7 +36,7 @@ export const run: RunCommand = async ({ args, options, folder, dataFolder, out }
       const file = (name: string): string => join(home, commonName, name);
       const isRenewal = existsSync(file('tls.crt'));
       const kept = hosts ?? (isRenewal ? hostsOf(file('tls.crt')) : []);
-      const identity = commonName === sharedName ? [] : [identityHost(commonName)];
+      const identity = commonName === sharedName ? [] : [serviceIdentityDnsName(commonName)];
       const all = [...new Set([...clusterCertificateHosts, ...identity, ...kept])];
       const { cert, key } = issueCertificate({ commonName, hosts: all, notAfter, issuer });
       mkdirSync(file(''), { recursive: true });

@@ -7,7 +7,7 @@ import {
 import { type CommandInvocation, commandError } from '../invocation.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
-import { notRunningText } from './not-running.ts';
+import { supervisorNotRunningText } from './not-running.ts';
 
 export interface RunningCluster {
   readonly processes: readonly ProcessRow[];
@@ -29,7 +29,7 @@ export async function findCluster({ dataFolder, environment }: CommandInvocation
     return { processes: found.list.processes, key };
   }
   const place = await deploymentFromEnvironment(environment);
-  if (place === undefined) throw commandError(notRunningText(found, dataFolder));
+  if (place === undefined) throw commandError(supervisorNotRunningText(found, dataFolder));
   return { processes: await registeredProcesses(place), key: place.key };
 }
 

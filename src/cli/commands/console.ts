@@ -2,7 +2,7 @@ import { consoleTokenOf } from '../../operations/control/index.ts';
 import { commandError, type RunCommand } from '../invocation.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { deploymentFromEnvironment } from './cluster.ts';
-import { notRunningText } from './not-running.ts';
+import { supervisorNotRunningText } from './not-running.ts';
 
 /** `holdfast console`: prints only the URL, so that `xdg-open $(npx holdfast console)` works. */
 export const run: RunCommand = async ({ dataFolder, environment, out }) => {
@@ -13,7 +13,7 @@ export const run: RunCommand = async ({ dataFolder, environment, out }) => {
     out.line(url);
   } else {
     const { key } = (await deploymentFromEnvironment(environment)) ?? {};
-    if (!key) throw commandError(notRunningText(found, dataFolder));
+    if (!key) throw commandError(supervisorNotRunningText(found, dataFolder));
     // In the console's container, PORT is also the port that is published or forwarded.
     const token = environment.CONSOLE_TOKEN || consoleTokenOf(key);
     out.line(`http://localhost:${environment.PORT || 8600}/?token=${token}`);

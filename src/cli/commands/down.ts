@@ -1,21 +1,21 @@
 import { setTimeout } from 'node:timers/promises';
 import { commandError, type RunCommand } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import { stoppedText } from '../up/core/describe.ts';
+import { describeStoppedProcesses } from '../up/core/describe.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { isSupervisorAlive } from '../up/driver/run-file.ts';
-import { notRunningText } from './not-running.ts';
+import { supervisorNotRunningText } from './not-running.ts';
 
 export const run: RunCommand = async ({ dataFolder, out }) => {
   const found = await findRunningSupervisor(dataFolder);
   // Nothing is running, so there is nothing to stop.
   if (found.kind === 'nothing' || found.kind === 'dead') return out.line('Nothing runs here.');
-  if (found.kind !== 'running') throw commandError(notRunningText(found, dataFolder));
+  if (found.kind !== 'running') throw commandError(supervisorNotRunningText(found, dataFolder));
   // There is no response if `up` exits first, or was signalled to stop at once.
   const done = await found.client.down().catch(() => undefined);
   // `up` itself ends a moment after its last process.
   const endMs = performance.now() + limits.killWaitMaxMs;
   while (isSupervisorAlive(found.client.record) && performance.now() < endMs)
     await setTimeout(limits.portPollMs);
-  out.line(done ? stoppedText(done) : 'Stopped.');
+  out.line(done ? describeStoppedProcesses(done) : 'Stopped.');
 };

@@ -8,14 +8,14 @@ import { limits } from '../drill/limits.ts';
 import {
   chooseDrills,
   type PlannedDrill,
-  parseCutOption,
+  parsePartitionTargets,
   planAllDrills,
   runnableDrills,
 } from '../drill/plan.ts';
 import { writeDrillReport } from '../drill/report.ts';
 import { type DrillOutcome, runDrill } from '../drill/run.ts';
 import type { DrillControl, DrilledProcess } from '../drill/target.ts';
-import { verdictLines } from '../drill/verdict.ts';
+import { formatDrillVerdict } from '../drill/verdict.ts';
 import {
   type CommandInvocation,
   commandError,
@@ -27,7 +27,7 @@ import { plainTable } from '../terminal/table.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { displayPath } from '../workspace.ts';
 import { commandContext } from './context.ts';
-import { notRunningText, requireRunningUp } from './not-running.ts';
+import { requireRunningSupervisor, supervisorNotRunningText } from './not-running.ts';
 import { requireProject } from './project.ts';
 
 /** Where drills run: under `up`, or on a Compose stack. */
@@ -70,7 +70,7 @@ export const run: RunCommand = async (invocation) => {
       return await runAt(stack).finally(stack.close);
     }
 
-    if (found.kind !== 'running') throw commandError(notRunningText(found, dataFolder));
+    if (found.kind !== 'running') throw commandError(supervisorNotRunningText(found, dataFolder));
     const rows = found.list.processes;
     return await runAt({ client: found.client, rows, planned: runnableDrills(planned, rows) });
   } catch (error) {
@@ -100,7 +100,7 @@ function scenarioInImage({ options, folder }: CommandInvocation, home: string): 
 async function stop({ options, dataFolder, out }: CommandInvocation): Promise<number> {
   if (options.compose === true)
     throw new UsageError('A drill on a Compose stack is stopped with Ctrl-C, in its own terminal.');
-  const { client } = await requireRunningUp(dataFolder);
+  const { client } = await requireRunningSupervisor(dataFolder);
   const { stopped, healed } = await client.drills.stop();
   const text = stopped && `The drill ${stopped.drill} of ${stopped.system} is stopped`;
   if (!healed) throw commandError(`${text}, but not all are ready again. See: npx holdfast ps`);
@@ -127,7 +127,7 @@ async function runAll(
   interrupted: AbortSignal,
 ): Promise<number> {
   const { out, err, options } = invocation;
-  const cut = parseCutOption(options.cut, planned, rows);
+  const cut = parsePartitionTargets(options.cut, planned, rows);
   const reports: DrillReport[] = [];
   try {
     for (const { drill, system } of planned) {
@@ -159,7 +159,7 @@ async function runAll(
       }
       reports.push(end.report);
       if (options.json !== true) {
-        out.lines(verdictLines(out, end.report));
+        out.lines(formatDrillVerdict(out, end.report));
         if (page !== undefined) out.line(`    Report: ${displayPath(page, invocation.folder)}`);
       }
     }

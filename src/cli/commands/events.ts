@@ -3,7 +3,7 @@ import { describeError } from '../../foundation/std/index.ts';
 import { commandError, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
 import { plural } from '../terminal/text.ts';
-import { connectToServices, listStatuses, tableSection } from './services.ts';
+import { connectToServices, printServiceStatuses, tableSection } from './services.ts';
 
 const usage = 'Use: events ls [service...], retry|skip <service> <id|all>, or forget <service> <consumer>';
 const pastTense: Readonly<Record<string, string>> = {
@@ -23,7 +23,8 @@ export const run: RunCommand = async (invocation) => {
   if (action !== 'ls' && (!Object.hasOwn(pastTense, action) || rest.length !== 2 || Number.isNaN(id)))
     throw new UsageError(usage);
   const { services, request } = await connectToServices(invocation, action === 'ls' ? rest : [service]);
-  if (action === 'ls') return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
+  if (action === 'ls')
+    return printServiceStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
     const { count } = await request<{ count: number }>(service, `${eventsPath}/${action}`, { id });
     out.line(`${pastTense[action]} ${action === 'forget' ? target : plural(count, 'dead letter')}.`);

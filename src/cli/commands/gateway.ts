@@ -6,13 +6,13 @@ import {
   configFileVariable,
   explainRoute,
   gatewayDefaults,
-  gatewayRules,
   gatewayWarnings,
   parseGatewayConfig,
+  resolveGatewayRules,
 } from '../../servers/gateway/config/index.ts';
 import { type CommandInvocation, type RunCommand, UsageError } from '../invocation.ts';
 import { plural } from '../terminal/text.ts';
-import { upstreamLines } from '../terminal/upstream-table.ts';
+import { formatUpstreamTable } from '../terminal/upstream-table.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
 import { explainUpstreams } from './explained.ts';
@@ -41,7 +41,7 @@ async function validate(file: string | undefined, invocation: CommandInvocation)
 async function explain(url: string, invocation: CommandInvocation): Promise<void> {
   const { options, environment, out } = invocation;
   const { config, variables } = await configOf(options.file, invocation);
-  const rules = gatewayRules(config, gatewayDefaults({ ...environment, ...variables }));
+  const rules = resolveGatewayRules(config, gatewayDefaults({ ...environment, ...variables }));
   const { route, lines } = explainRoute(rules, (options.method ?? 'GET').toUpperCase(), url);
   out.lines(lines);
   if (route !== undefined) await showInstances(route.service, invocation);
@@ -56,7 +56,7 @@ async function showInstances(service: string, invocation: CommandInvocation): Pr
     return err.line('The gateway does not run here: the instances cannot be listed.');
   const response = await explainUpstreams(gateway, service, readClusterKey(dataFolder), invocation);
   for (const upstream of response?.upstreams ?? [])
-    out.lines(upstreamLines(out, gateway.instance, upstream));
+    out.lines(formatUpstreamTable(out, gateway.instance, upstream));
 }
 
 interface FoundConfig {

@@ -12,7 +12,7 @@ import { plural } from '../terminal/text.ts';
 import {
   connectToServices,
   formatIsoTime,
-  listStatuses,
+  printServiceStatuses,
   type ServiceRequester,
   serviceDataTable,
   tableSection,
@@ -35,7 +35,8 @@ export const run: RunCommand = async (invocation) => {
   const [least = 1, most = 0] = arities.get(action) ?? [];
   if (rest.length < least || rest.length > most) throw new UsageError(usage);
   const { services, request } = await connectToServices(invocation, rest.slice(0, 1));
-  if (rest.length < 2) return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
+  if (rest.length < 2)
+    return printServiceStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
     const [result, lines] = await act(request, invocation);
     if (options.json === true) out.json(result);

@@ -4,7 +4,7 @@ import { type CommandInvocation, commandError, UsageError } from '../invocation.
 import type { SupervisorLookup } from '../up/driver/control-client.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { commandContext } from './context.ts';
-import { notRunningText } from './not-running.ts';
+import { supervisorNotRunningText } from './not-running.ts';
 
 /** `holdfast load <system>`: runs the system's load generator until it finishes or is interrupted. */
 export async function runLoad(
@@ -30,7 +30,8 @@ export async function runLoad(
 }
 
 async function killInstance(found: SupervisorLookup, instance: string, dataFolder: string): Promise<void> {
-  if (found.kind !== 'running') throw new HoldfastError('unavailable', notRunningText(found, dataFolder));
+  if (found.kind !== 'running')
+    throw new HoldfastError('unavailable', supervisorNotRunningText(found, dataFolder));
   const { results } = await found.client.act({ action: 'kill', names: [instance] });
   const failed = results.find(({ ok }) => !ok);
   if (failed !== undefined) throw new HoldfastError('failed_precondition', failed.text);

@@ -87,7 +87,7 @@ export class LogReader {
 }
 
 /** Lines of several logs in the order they were written. */
-export function inTimeOrder(lines: readonly LogLine[]): LogLine[] {
+export function sortLogLinesByTime(lines: readonly LogLine[]): LogLine[] {
   return lines.toSorted((left, right) =>
     left.stamp < right.stamp ? -1 : left.stamp > right.stamp ? 1 : 0,
   );

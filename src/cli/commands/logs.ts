@@ -8,7 +8,7 @@ import { limits } from '../limits.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
 import { logPrefixesOf } from '../up/driver/log.ts';
 import { supervisorLogName } from '../up/driver/own-logs.ts';
-import { inTimeOrder, type LogLine, LogReader } from './log-reader.ts';
+import { type LogLine, LogReader, sortLogLinesByTime } from './log-reader.ts';
 
 export const run: RunCommand = async (invocation) => {
   const { args, options, dataFolder, environment, out } = invocation;
@@ -43,7 +43,7 @@ export const run: RunCommand = async (invocation) => {
     readers.set(name, reader);
     recent.push(...reader.tail(count));
   }
-  show(count === 0 ? [] : inTimeOrder(recent).slice(-count));
+  show(count === 0 ? [] : sortLogLinesByTime(recent).slice(-count));
 
   while (options.follow === true && out.open) {
     await out.flushed();
@@ -52,7 +52,7 @@ export const run: RunCommand = async (invocation) => {
       if (chosen(name) && !readers.has(name))
         readers.set(name, new LogReader(name, join(logs, `${name}.log`)));
     }
-    show(inTimeOrder([...readers.values()].flatMap((reader) => reader.next())));
+    show(sortLogLinesByTime([...readers.values()].flatMap((reader) => reader.next())));
   }
 };
 

@@ -1,19 +1,19 @@
 import { describeError } from '../../foundation/std/index.ts';
 import { commandError } from '../invocation.ts';
 import { findRunningSupervisor, type SupervisorLookup } from '../up/driver/control-client.ts';
-import { runFilePathOf } from '../up/driver/run-file.ts';
+import { supervisorPidFilePath } from '../up/driver/run-file.ts';
 
 /** Finds the running `up`. Throws if there is none that responds. */
-export async function requireRunningUp(
+export async function requireRunningSupervisor(
   dataFolder: string,
 ): Promise<Extract<SupervisorLookup, { kind: 'running' }>> {
   const found = await findRunningSupervisor(dataFolder);
-  if (found.kind !== 'running') throw commandError(notRunningText(found, dataFolder));
+  if (found.kind !== 'running') throw commandError(supervisorNotRunningText(found, dataFolder));
   return found;
 }
 
 /** Explains why no `up` can be reached, and the remedy. */
-export function notRunningText(
+export function supervisorNotRunningText(
   found: Exclude<SupervisorLookup, { kind: 'running' }>,
   dataFolder: string,
 ): string {
@@ -37,7 +37,7 @@ export function notRunningText(
       );
     case 'unreadable':
       return (
-        `${runFilePathOf(dataFolder)} cannot be read (${describeError(found.error)}), and no running ` +
+        `${supervisorPidFilePath(dataFolder)} cannot be read (${describeError(found.error)}), and no running ` +
         'holdfast up has mended it. Start one with: npx holdfast up'
       );
   }

@@ -2,9 +2,9 @@ import { dirname } from 'node:path';
 import { parseEnvironment, runProcess } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
-import { ServedProcess } from '../../servers/serve/index.ts';
+import { MultiServiceProcess } from '../../servers/serve/index.ts';
 import type { RunCommand } from '../invocation.ts';
-import { launcherVariable, watchParents } from '../up/driver/parents.ts';
+import { launcherVariable, watchParentProcesses } from '../up/driver/parents.ts';
 import { loopback } from '../up/options.ts';
 import { requireProject } from './project.ts';
 import { checkServiceNames } from './services.ts';
@@ -23,11 +23,20 @@ export const run: RunCommand = async (invocation) => {
 
   // On an older Node this process is the child of a launcher, and must not keep the port if that is killed.
   const launcher = { [launcherVariable]: environment[launcherVariable] };
-  watchParents(launcher, () => process.kill(process.pid, 'SIGTERM'));
+  watchParentProcesses(launcher, () => process.kill(process.pid, 'SIGTERM'));
 
   await runProcess({ name: 'holdfast' }, host, ({ onBug }) => {
     const address = addressOf(topology, environment);
-    return ServedProcess.start({ topology, folder, dataFolder, host, environment, only, address, onBug });
+    return MultiServiceProcess.start({
+      topology,
+      folder,
+      dataFolder,
+      host,
+      environment,
+      only,
+      address,
+      onBug,
+    });
   });
   // The process ends when it has drained.
   return new Promise<never>(() => {});

@@ -53,7 +53,7 @@ interface Listing<Status> {
  * Implements the `ls` subcommand: fetches each service's status, and prints them and any failures. Resolves
  * to the exit code.
  */
-export async function listStatuses<Status>(
+export async function printServiceStatuses<Status>(
   services: readonly string[],
   request: ServiceRequester,
   { path, field, linesOf, none }: Listing<Status>,

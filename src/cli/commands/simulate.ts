@@ -18,7 +18,7 @@ import {
   UsageError,
 } from '../invocation.ts';
 import { showSuiteResult } from '../simulate/output.ts';
-import { standaloneProgramTask } from '../simulate/program.ts';
+import { programSimulationTaskOf } from '../simulate/program.ts';
 import { withOlderRelease } from '../simulate/rollout.ts';
 import type { SimulationWorkerTask } from '../simulate/wire.ts';
 import { type SeedSchedule, SimulationWorkerPool } from '../simulate/workers.ts';
@@ -29,7 +29,7 @@ import { type Project, requireProject } from './project.ts';
 /** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
 export const run: RunCommand = async (invocation) => {
   const schedule = scheduleOf(invocation);
-  const ofProgram = standaloneProgramTask(invocation);
+  const ofProgram = programSimulationTaskOf(invocation);
   const planned = ofProgram ? [ofProgram] : tasksOf(invocation, await requireProject(invocation));
   const tasks = withOlderRelease(invocation, planned);
 

@@ -1,4 +1,4 @@
-import type { ClientSample } from '../../operations/control/index.ts';
+import type { DrillClientStatsSample } from '../../operations/control/index.ts';
 import type { ClientOperation } from '../../operations/topology/index.ts';
 import { limits } from './limits.ts';
 
@@ -44,9 +44,9 @@ export class ClientStats {
   }
 
   /** What was recorded since the last call. */
-  take(nowMs: number): ClientSample {
+  take(nowMs: number): DrillClientStatsSample {
     const { operations, errors } = this;
-    const sample: ClientSample = {
+    const sample: DrillClientStatsSample = {
       forMs: Math.round(nowMs - this.#sinceMs),
       operations: operations - this.#before.operations,
       errors: errors - this.#before.errors,

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { nodesInRole, pauseReplay } from '../../operations/engines/index.ts';
+import { databaseNodesInRole, pauseWalReplay } from '../../operations/engines/index.ts';
 import { type EngineName, usesEngine } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
@@ -40,7 +40,9 @@ export const engineDrills: readonly Drill[] = [
       const replicas = await waitForEngineNodes(target, 'postgres', 'replica', (names) => names.length > 1);
       for (const group of [replicas.slice(0, 1), replicas]) {
         target.say(`replay paused: ${group.join(' and ')}`);
-        await Promise.all(group.map((name) => pauseReplay(target.dataFolder, name, limits.brokenMs / 2)));
+        await Promise.all(
+          group.map((name) => pauseWalReplay(target.dataFolder, name, limits.brokenMs / 2)),
+        );
       }
     },
   },
@@ -83,7 +85,7 @@ export async function waitForEngineNodes(
 ): Promise<string[]> {
   let names: string[] = [];
   const check = async (): Promise<boolean> => {
-    names = await nodesInRole(target.dataFolder, engine, role);
+    names = await databaseNodesInRole(target.dataFolder, engine, role);
     return isExpected(names);
   };
   if (await target.poll(check, limits.engineWaitMaxMs, limits.enginePollMs)) return names;

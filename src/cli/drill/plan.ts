@@ -1,4 +1,4 @@
-import type { ProcessRow, SystemList } from '../../operations/control/index.ts';
+import type { ProcessRow, RunningSystemList } from '../../operations/control/index.ts';
 import {
   type Clients,
   type DrillContext,
@@ -47,7 +47,7 @@ export function listSystemDrills(
   topology: Topology,
   refusal: string | undefined,
   rows: readonly ProcessRow[],
-): SystemList {
+): RunningSystemList {
   const systems = drillableSystems(topology).map((system) => ({
     name: system.name,
     summary: system.summary ?? null,
@@ -108,7 +108,7 @@ export function runnableDrills(
  * Parses the services or instances that `--cut` lists. Throws `invalid_argument` unless they are a part of
  * the single system that is to be partitioned.
  */
-export function parseCutOption(
+export function parsePartitionTargets(
   text: string | undefined,
   planned: readonly PlannedDrill[],
   rows: readonly DrilledProcess[],

@@ -1,7 +1,7 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { describeError, HoldfastError, must } from '../../foundation/std/index.ts';
 import type {
-  ClientSample,
+  DrillClientStatsSample,
   DrillEvent,
   DrillPhase,
   DrillReport,
@@ -12,7 +12,7 @@ import { ClientStats } from './client-stats.ts';
 import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
 import { DrillTarget, type DrillTargetOptions } from './target.ts';
-import { checkOutcomeOf, truncateCheck } from './verdict.ts';
+import { checkOutcomeOf, truncateDrillCheck } from './verdict.ts';
 
 export interface DrillOptions extends Omit<DrillTargetOptions, 'ending' | 'say'> {
   readonly drill: Drill;
@@ -65,7 +65,7 @@ class RunningDrill {
   readonly #startMs = performance.now();
   readonly #stats = new ClientStats(this.#startMs);
   readonly #steps: DrillStep[] = [];
-  readonly #samples: (ClientSample & { readonly atS: number })[] = [];
+  readonly #samples: (DrillClientStatsSample & { readonly atS: number })[] = [];
   #clients: Promise<Clients> | undefined;
   /** Chains the event requests, so that they arrive in order. */
   #sent: Promise<unknown> = Promise.resolve();
@@ -245,7 +245,7 @@ class RunningDrill {
       errors,
       firstErrors,
       longestStallMs: Math.round(longestStallMs),
-      checks: checks.map(truncateCheck),
+      checks: checks.map(truncateDrillCheck),
       steps: this.#steps,
       figures: this.#samples,
     };

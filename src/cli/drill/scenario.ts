@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { describeError, Prng } from '../../foundation/std/index.ts';
-import { loadScenario, routedServices } from '../../operations/scenario/index.ts';
+import { gatewayRoutedServiceNames, loadScenario } from '../../operations/scenario/index.ts';
 import {
   type Clients,
   type DrillContext,
@@ -56,7 +56,7 @@ export async function startScenario(
   const databases = await openDatabases(topology, context, databaseUrls);
   const { close, ...calls } = connectClient(
     context.registries,
-    { ...context, routed: routedServices(topology) },
+    { ...context, routed: gatewayRoutedServiceNames(topology) },
     outcomes,
   );
 

@@ -24,7 +24,7 @@ export function checkOutcomeOf({ notJudged, counterExample }: Check): {
 }
 
 /** Truncates a check to a readable size: a system may report a line for each of a million responses. */
-export function truncateCheck(check: Check): Check {
+export function truncateDrillCheck(check: Check): Check {
   const cut = (line: string): string => line.slice(0, limits.lineCharactersMax);
   if (check.notJudged !== undefined) return { ...check, notJudged: cut(check.notJudged) };
   const lines = check.counterExample.slice(0, limits.linesShownMax).map(cut);
@@ -36,7 +36,7 @@ export function truncateCheck(check: Check): Check {
  * Formats the verdict: the result, the statistics, operator actions during the drill, and each guarantee with
  * its counterexample.
  */
-export function verdictLines(out: TerminalOutput, report: DrillReport): string[] {
+export function formatDrillVerdict(out: TerminalOutput, report: DrillReport): string[] {
   const word = report.ok ? out.paint('32', 'passed') : out.paint('31', 'FAILED');
   const width = Math.max(...report.checks.map(({ name }) => name.length));
   return [

@@ -10,7 +10,7 @@ import { expect, inject, it, onTestFinished } from 'vitest';
 import { freePort } from '../../foundation/ports/index.ts';
 import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { TestFolder } from '../testing/harness.ts';
-import { type ServeProcessCopy, sendTestRequest, startCopy } from './testing/app.ts';
+import { type RunningServeProcess, sendTestRequest, startServeProcess } from './testing/app.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const killCount = inject('isFull') ? 20 : 4;
@@ -26,7 +26,7 @@ function shopFolder(): TestFolder {
   return folder;
 }
 
-const peakMibOf = ({ cli }: ServeProcessCopy): number =>
+const peakMibOf = ({ cli }: RunningServeProcess): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${cli.pid}/status`, 'utf8'))?.[1]) / 1024;
 
 /** Each customer repeats an order, at either copy, until it is accepted. */
@@ -71,7 +71,8 @@ it('loses and doubles no order when copies are killed and a service is split off
   onTestFinished(() => folder.close());
 
   const env = { ...database.env, CLUSTER_KEY: randomUUID() };
-  const start = (port: number, only?: string[]) => startCopy(folder, { ...env, PORT: String(port) }, only);
+  const start = (port: number, only?: string[]) =>
+    startServeProcess(folder, { ...env, PORT: String(port) }, only);
   const ports = [await freePort(), await freePort()];
   const copies = await Promise.all(ports.map((port) => start(port)));
   const customers = startCustomers(ports);

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../foundation/ports/index.ts';
 import { startTimeoutMs } from '../testing/harness.ts';
-import { appFolder } from './testing/app.ts';
+import { createTestAppFolder } from './testing/app.ts';
 
 it('stops when the launcher that runs it on a newer Node is killed', {
   timeout: 2 * startTimeoutMs,
 }, async () => {
-  const folder = appFolder();
+  const folder = createTestAppFolder();
   onTestFinished(() => folder.close());
   const port = await freePort();
   const bin = join(import.meta.dirname, '../bin.mjs');

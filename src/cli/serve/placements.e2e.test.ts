@@ -6,29 +6,29 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { freePort } from '../../foundation/ports/index.ts';
 import { startTimeoutMs, type TestFolder } from '../testing/harness.ts';
-import { appFolder, sendTestRequest, startCopy, withBearerToken } from './testing/app.ts';
+import { createTestAppFolder, sendTestRequest, startServeProcess, withBearerToken } from './testing/app.ts';
 
 const CLUSTER_KEY = 'the-key-of-this-test';
 
 const placements = {
   async 'a process for each service'() {
-    const folder = appFolder('console: false');
+    const folder = createTestAppFolder('console: false');
     await folder.up([], { CLUSTER_KEY });
     return { folder, url: `http://127.0.0.1:${(await folder.row('gateway')).port}` };
   },
 
   async 'one process'() {
-    const folder = appFolder();
-    return { folder, url: (await startCopy(folder, { CLUSTER_KEY })).url };
+    const folder = createTestAppFolder();
+    return { folder, url: (await startServeProcess(folder, { CLUSTER_KEY })).url };
   },
 
   async 'one process, and one for a separate service'() {
     const [main, store] = [await freePort(), await freePort()];
     const urls = `url: 'http://127.0.0.1:${main}', separate: { store: 'http://127.0.0.1:${store}' }`;
-    const folder = appFolder(`serve: { ${urls} }`);
+    const folder = createTestAppFolder(`serve: { ${urls} }`);
     const [{ url }] = await Promise.all([
-      startCopy(folder, { CLUSTER_KEY, PORT: String(main) }),
-      startCopy(folder, { CLUSTER_KEY, PORT: String(store) }, ['store']),
+      startServeProcess(folder, { CLUSTER_KEY, PORT: String(main) }),
+      startServeProcess(folder, { CLUSTER_KEY, PORT: String(store) }, ['store']),
     ]);
     return { folder, url };
   },

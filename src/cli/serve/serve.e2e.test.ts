@@ -6,23 +6,23 @@ import { WebSocket } from 'ws';
 import { freePort } from '../../foundation/ports/index.ts';
 import { startTimeoutMs, TestFolder } from '../testing/harness.ts';
 import {
-  appFolder,
-  type ServeProcessCopy,
+  createTestAppFolder,
+  type RunningServeProcess,
   sendTestRequest,
-  startCopy,
+  startServeProcess,
   withBearerToken,
 } from './testing/app.ts';
 
 const CLUSTER_KEY = 'the-key-of-this-test';
 
 describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
-  const folder = appFolder();
-  let keyed: ServeProcessCopy;
-  let keyless: ServeProcessCopy;
+  const folder = createTestAppFolder();
+  let keyed: RunningServeProcess;
+  let keyless: RunningServeProcess;
   beforeAll(async () => {
     [keyed, keyless] = await Promise.all([
-      startCopy(folder, { CLUSTER_KEY, HOLDFAST_METRICS_TOKEN: 'scraper' }),
-      startCopy(folder),
+      startServeProcess(folder, { CLUSTER_KEY, HOLDFAST_METRICS_TOKEN: 'scraper' }),
+      startServeProcess(folder),
     ]);
   }, startTimeoutMs);
   afterAll(() => folder.close());
@@ -69,7 +69,7 @@ describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
       .poll(async () => (await sendTestRequest(`${keyless.url}/store/mine`, withBearerToken(token))).status)
       .toBe(401);
 
-    const later = await startCopy(folder);
+    const later = await startServeProcess(folder);
     expect((await sendTestRequest(`${later.url}/store/mine`, withBearerToken(token))).status).toBe(401);
     later.cli.child.kill('SIGTERM');
   });

@@ -14,7 +14,7 @@ import {
 import {
   type SimulationWorkerReport,
   type SimulationWorkerTask,
-  stopMessage,
+  stopExplorationMessage,
   type WorkerInstruction,
 } from './wire.ts';
 
@@ -27,7 +27,7 @@ function exchange(report: SimulationWorkerReport): Promise<WorkerInstruction> {
   return new Promise((resolve) => {
     const settle = (message: unknown = null): void => {
       process.off('message', settle).off('disconnect', settle);
-      resolve(message === stopMessage ? null : (message as WorkerInstruction));
+      resolve(message === stopExplorationMessage ? null : (message as WorkerInstruction));
     };
     process.on('message', settle).on('disconnect', settle);
     process.send?.(report, undefined, {}, (error) => error && settle());
@@ -37,7 +37,7 @@ function exchange(report: SimulationWorkerReport): Promise<WorkerInstruction> {
 async function obey(simulation: Simulation, warning: string | undefined): Promise<void> {
   let isStopped = false;
   process.on('message', (message) => {
-    isStopped ||= message === stopMessage;
+    isStopped ||= message === stopExplorationMessage;
   });
 
   for (let order = await exchange({ type: 'ready', warning }); order !== null; ) {

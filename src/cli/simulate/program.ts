@@ -8,7 +8,7 @@ export const shellQuote = (text: string): string =>
   /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
 /** The task of `--program`, which needs no config. Returns undefined without that flag. */
-export function standaloneProgramTask({
+export function programSimulationTaskOf({
   args: [scenario],
   options,
   folder,

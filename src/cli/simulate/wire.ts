@@ -24,7 +24,7 @@ export interface SimulationWorkerTask {
 }
 
 /** Asks a worker to explore the scenario, if the scenario or the options call for that. */
-export interface ExploreInstruction {
+export interface ExploreScenarioInstruction {
   readonly seed: number;
   readonly explore: boolean | undefined;
   readonly replay: string | undefined;
@@ -33,10 +33,10 @@ export interface ExploreInstruction {
 }
 
 /** The parent's response to a worker's report: to explore, to run a seed, or null to end. */
-export type WorkerInstruction = ExploreInstruction | number | null;
+export type WorkerInstruction = ExploreScenarioInstruction | number | null;
 
 /** Sent at any time, it ends an exploration early. */
-export const stopMessage = 'stop';
+export const stopExplorationMessage = 'stop';
 
 export type SimulationWorkerReport =
   | { readonly type: 'ready'; readonly warning?: string | undefined }

@@ -6,14 +6,14 @@ import {
 } from '../../verification/simulate/index.ts';
 import { limits } from '../limits.ts';
 import {
-  type ExploreInstruction,
+  type ExploreScenarioInstruction,
   type SimulationWorkerReport,
   type SimulationWorkerTask,
-  stopMessage,
+  stopExplorationMessage,
   type WorkerInstruction,
 } from './wire.ts';
 
-export interface SeedSchedule extends Pick<ExploreInstruction, 'explore' | 'replay'> {
+export interface SeedSchedule extends Pick<ExploreScenarioInstruction, 'explore' | 'replay'> {
   /** The first seed, which exploration uses too. */
   readonly first: number;
   readonly count: number;
@@ -38,7 +38,7 @@ export class SimulationWorkerPool {
    * The instructions to send before the next seed. A worker that gets no PostgreSQL connection puts its
    * instruction back.
    */
-  readonly #waiting: (ExploreInstruction | number)[];
+  readonly #waiting: (ExploreScenarioInstruction | number)[];
   /** Resolves when the exploration that is running has ended. */
   #exploring: PromiseWithResolvers<void> | undefined;
   #nextSeed: number;
@@ -93,7 +93,7 @@ export class SimulationWorkerPool {
     const { task, tally, stopped, onProgress } = this.#options;
     const worker = fork(new URL('./main.ts', import.meta.url), { cwd: task.folder });
     const send = (message: unknown): void => void worker.send(message as never, () => {});
-    const stop = (): void => send(stopMessage);
+    const stop = (): void => send(stopExplorationMessage);
     // Workers are killed on exit, because after a second Ctrl-C one may still be in an endless loop of the
     // user's code.
     const kill = (): void => void worker.kill('SIGKILL');
@@ -136,5 +136,5 @@ export class SimulationWorkerPool {
   }
 }
 
-const isExploreOrder = (order: WorkerInstruction): order is ExploreInstruction =>
+const isExploreOrder = (order: WorkerInstruction): order is ExploreScenarioInstruction =>
   typeof order === 'object' && order !== null;

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
 import { TerminalOutput } from './output.ts';
-import { upstreamLines } from './upstream-table.ts';
+import { formatUpstreamTable } from './upstream-table.ts';
 
 const endpoint: EndpointState = {
   id: 'a-1',
@@ -35,7 +35,7 @@ const upstream: UpstreamState = {
 
 const plain = new TerminalOutput(new PassThrough(), { colour: false });
 const linesOf = (changes: Partial<UpstreamState>): string[] =>
-  upstreamLines(plain, 'b-1', { ...upstream, ...changes });
+  formatUpstreamTable(plain, 'b-1', { ...upstream, ...changes });
 
 describe('upstreamLines', () => {
   it('shows the call policy and the state of each instance', () => {
@@ -76,7 +76,7 @@ describe('upstreamLines', () => {
     const linesAt = (columns: number, instances: readonly EndpointState[]): string[] => {
       const terminal = Object.assign(new PassThrough(), { isTTY: true, columns });
       const output = new TerminalOutput(terminal, { colour: false });
-      const lines = upstreamLines(output, 'b-1', { ...upstream, instances });
+      const lines = formatUpstreamTable(output, 'b-1', { ...upstream, instances });
       const [, table = ''] = lines
         .map((line) => output.beside('', line))
         .join('')

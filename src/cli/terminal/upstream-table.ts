@@ -12,7 +12,11 @@ const paints: Readonly<Record<EndpointState['use'], string>> = {
 };
 
 /** Formats one caller's view of one service: a summary line, then a row per instance. */
-export function upstreamLines(output: TerminalOutput, caller: string, upstream: UpstreamState): string[] {
+export function formatUpstreamTable(
+  output: TerminalOutput,
+  caller: string,
+  upstream: UpstreamState,
+): string[] {
   const { service, lookup, why, instances } = upstream;
   const head = `${output.bold(caller)} calls ${output.bold(service)}: ${summaryOf(upstream)}`;
   if (lookup === 'unreachable') return [head, `  It cannot be looked up: ${why}`];

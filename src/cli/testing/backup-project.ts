@@ -16,7 +16,7 @@ const service = `
   });`;
 
 /** A project of two services, `source` and `copy`, which each store a list of numbers. */
-export class NumbersProject extends TestFolder {
+export class BackupTestProject extends TestFolder {
   constructor(name = 'numbers') {
     super(`export default {
       services: {

@@ -3,7 +3,7 @@ import { type Api, openApi } from '../../application/api/index.ts';
 import { jsonSchemaOf } from '../../application/api/schemas/index.ts';
 import { OpenApiValidator } from '../../application/api/testing/openapi/index.ts';
 import { must, Prng } from '../../foundation/std/index.ts';
-import { generateValue, pick } from '../../verification/simulate/index.ts';
+import { generateValue, pickRandomChoice } from '../../verification/simulate/index.ts';
 
 export const conformanceSeed = Number(process.env.SEED ?? 1);
 
@@ -55,10 +55,17 @@ export async function checkConformance(api: Api, subject: ApiUnderTest): Promise
       const name = operation.operationId.slice(api.name.length + 1);
       const fields = inputFor(api, name, seen, random);
       const isDamaged = round % 2 === 1;
-      if (isDamaged) fields[pick(random, [...Object.keys(fields), 'other'])] = pick(random, strange);
+      if (isDamaged)
+        fields[pickRandomChoice(random, [...Object.keys(fields), 'other'])] = pickRandomChoice(
+          random,
+          strange,
+        );
       const { target, json } = requestOf(operation, fields);
-      const body = isDamaged && json && random.chance(0.3) ? pick(random, strangeBodies) : json;
-      const headers = { 'content-type': 'application/json', ...pick(random, subject.headers ?? [{}]) };
+      const body = isDamaged && json && random.chance(0.3) ? pickRandomChoice(random, strangeBodies) : json;
+      const headers = {
+        'content-type': 'application/json',
+        ...pickRandomChoice(random, subject.headers ?? [{}]),
+      };
       const { method } = operation;
       const response = await fetch(subject.url + target, { method, headers, body, redirect: 'manual' });
       const text = await textOf(response);
@@ -112,7 +119,7 @@ function inputFor(api: Api, name: string, seen: Map<string, unknown[]>, random: 
   const known = ({ path }: { readonly path: readonly string[] }): unknown => {
     const field = path.at(-1) ?? '';
     const values = seen.get(field) ?? (/(Id|_id)$/.test(field) ? seen.get('id') : undefined);
-    return values && random.chance(0.5) ? pick(random, values) : undefined;
+    return values && random.chance(0.5) ? pickRandomChoice(random, values) : undefined;
   };
   return { ...(schema && (generateValue(schema, { random, known }) as Fields)) };
 }

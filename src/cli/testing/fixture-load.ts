@@ -3,7 +3,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { SystemLoad } from '../../operations/topology/index.ts';
 
 /** A load generator that prints its context. It exits with code 7 when interrupted. */
-export const fixtureLoad: SystemLoad = {
+export const fixtureLoadGenerator: SystemLoad = {
   summary: 'asks and checks',
   options: [
     ['--kill <instance>', 'kills it'],

@@ -17,7 +17,7 @@ const drill = new URL('./fixture-drill.ts', import.meta.url).href;
 export const fixtureServiceUrl = new URL('./fixture-service.ts', import.meta.url).href;
 
 /** The timeout of every wait, which only a failure reaches. */
-export const waitMs = 20_000;
+export const testWaitTimeoutMs = 20_000;
 /** The timeout for a whole system to start. */
 export const startTimeoutMs = 60_000;
 
@@ -25,10 +25,10 @@ export const startTimeoutMs = 60_000;
  * A config of two systems of fixtures on free ports, with a fixture for a registry and a gateway. `services`
  * is TypeScript: the body of the first system's `services`.
  */
-export function configText(services: string, rest = ''): string {
+export function fixtureConfigText(services: string, rest = ''): string {
   return [
     `import { defineConfig, defineSystem } from '${topology}';`,
-    `import { fixtureLoad as load } from '${load}';`,
+    `import { fixtureLoadGenerator as load } from '${load}';`,
     `const main = new URL('${fixtureServiceUrl}');`,
     'const pair = defineSystem({',
     "  name: 'pair',",
@@ -170,7 +170,7 @@ export class CliProcess {
   }
 
   /** Resolves once the command's output matches the pattern. */
-  async sees(pattern: RegExp, withinMs = waitMs): Promise<void> {
+  async sees(pattern: RegExp, withinMs = testWaitTimeoutMs): Promise<void> {
     const startedMs = performance.now();
     while (!pattern.test(this.out + this.err)) {
       if (performance.now() - startedMs > withinMs) {

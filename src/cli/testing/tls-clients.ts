@@ -54,8 +54,8 @@ async function reconnect(place: (typeof places)[number]): Promise<void> {
   }
 }
 
-const { LoadUsers, urlsBehindGateway } = await system('barbershop/load/guests.ts');
-const guests = new LoadUsers(urlsBehindGateway(GATEWAY));
+const { LoadTestUserFactory, urlsBehindGateway } = await system('barbershop/load/guests.ts');
+const guests = new LoadTestUserFactory(urlsBehindGateway(GATEWAY));
 const anna = await guests.join('anna', 'customer');
 const ben = await guests.join('ben', 'employee');
 const socket = new WebSocket(await guests.startChat(anna, ben), { headers: anna.headers });

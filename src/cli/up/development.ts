@@ -4,7 +4,7 @@ import { identityOf, type LaunchSettings, type ProcessSpec } from '../../operati
 import type { ProcessFleet } from './driver/fleet.ts';
 import { launchProcess } from './driver/launch.ts';
 import { InspectorSession } from './inspect/inspection.ts';
-import { identityVariables } from './network.ts';
+import { serviceCertificateVariables } from './network.ts';
 import type { UpOptions } from './options.ts';
 import { RoutesFile } from './watch/routes-file.ts';
 
@@ -27,7 +27,7 @@ export async function prepareDevelopment(
   const routes = watch && RoutesFile.isNeeded(specs, environment) ? new RoutesFile(dataFolder) : undefined;
   routes?.write(topology.gateway);
   const identities = new Map(
-    specs.map((spec) => [spec.service, identityVariables(options, identityOf(spec))]),
+    specs.map((spec) => [spec.service, serviceCertificateVariables(options, identityOf(spec))]),
   );
   // `npm start` in a checkout has just bundled these programs. A restart runs the sources as they are then.
   const bundles: Record<string, string> = JSON.parse(environment.HOLDFAST_BUNDLES ?? '{}');

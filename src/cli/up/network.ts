@@ -24,7 +24,7 @@ export function listenHostOf({ role }: Pick<ProcessSpec, 'role'>, network: Netwo
  * Returns the TLS variables of every process, with absolute paths; the environment overrides the config.
  * Throws a HoldfastError if a file is unusable, or if production would expose the cluster key.
  */
-export function networkVariables(options: UpOptions): Variables {
+export function tlsEnvironmentVariables(options: UpOptions): Variables {
   const { topology, environment, configFile } = options;
   const { host = loopback, tls, gateway, trustedNetwork } = topology.network ?? {};
   const paths = {
@@ -39,7 +39,7 @@ export function networkVariables(options: UpOptions): Variables {
     const path = environment[name] || configured;
     if (path) variables[name] = resolve(dirname(configFile), path);
   }
-  Object.assign(variables, identityVariables(options, operatorIdentity));
+  Object.assign(variables, serviceCertificateVariables(options, operatorIdentity));
   if (environment.HOLDFAST_TLS_NAME) variables.HOLDFAST_TLS_NAME = environment.HOLDFAST_TLS_NAME;
   const { GATEWAY_TLS_CERT: cert, GATEWAY_TLS_KEY: key } = variables;
   if (cert && key) new CertificateFiles({ cert, key });
@@ -55,7 +55,7 @@ export function networkVariables(options: UpOptions): Variables {
 }
 
 /** Under service identity, returns the variables of a certificate for `name`, which it issues if need be. */
-export function identityVariables({ topology, dataFolder }: UpOptions, name: string): Variables {
+export function serviceCertificateVariables({ topology, dataFolder }: UpOptions, name: string): Variables {
   if (topology.network?.serviceIdentity !== true) return {};
   const folder = join(dataFolder, 'identities', name);
   try {

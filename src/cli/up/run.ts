@@ -18,10 +18,10 @@ import { commandError, exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
 import {
+  describeReadyProcesses,
+  describeSlowStartup,
+  describeStoppedProcesses,
   formatDuration,
-  readyText,
-  slowStartText,
-  stoppedText,
   supervisorReportText,
 } from './core/describe.ts';
 import { suggestedCommands } from './core/proposals.ts';
@@ -39,8 +39,12 @@ import { ProcessFleet, stopOrder } from './driver/fleet.ts';
 import { OrphanWatchdog } from './driver/guard.ts';
 import { FaultInjector } from './driver/injector.ts';
 import { CombinedProcessLog } from './driver/log.ts';
-import { watchParents } from './driver/parents.ts';
-import { keepRunRecord, type RunRecord, writeRunRecord } from './driver/run-file.ts';
+import { watchParentProcesses } from './driver/parents.ts';
+import {
+  maintainSupervisorPidFile,
+  type SupervisorPidRecord,
+  writeSupervisorPidFile,
+} from './driver/run-file.ts';
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { listenHostOf } from './network.ts';
 import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
@@ -48,7 +52,7 @@ import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
 /** One run of `holdfast up`. It wires the components together and decides when to shut down. */
 export class TopologyRun {
   readonly #options: UpOptions;
-  readonly #record: RunRecord;
+  readonly #record: SupervisorPidRecord;
   readonly #development: DevelopmentMode;
   readonly #log: CombinedProcessLog;
   readonly #guard = new OrphanWatchdog();
@@ -73,7 +77,12 @@ export class TopologyRun {
   #controlPort = 0;
   #events: readonly ProcessEvent[] = [];
 
-  constructor(options: UpOptions, controlKey: string, record: RunRecord, development: DevelopmentMode) {
+  constructor(
+    options: UpOptions,
+    controlKey: string,
+    record: SupervisorPidRecord,
+    development: DevelopmentMode,
+  ) {
     const { topology, environment, broken, dataFolder } = options;
     const { specs } = development;
     this.#development = development;
@@ -126,7 +135,7 @@ export class TopologyRun {
       (signal) => this.#signalled(signal),
       () => this.#kill(),
     );
-    const unwatchParents = watchParents(environment, () =>
+    const unwatchParents = watchParentProcesses(environment, () =>
       this.#stop('What started this is gone: stopping.'),
     );
     const { members } = this.#fleet;
@@ -136,7 +145,7 @@ export class TopologyRun {
     const closeControl = await this.#control();
     await Promise.race([started, this.#stopped.promise]);
     if (!this.#draining && this.#isOnlySlow()) {
-      this.#log.own(slowStartText(this.#fleet.rows(), performance.now()));
+      this.#log.own(describeSlowStartup(this.#fleet.rows(), performance.now()));
       await Promise.race([this.#fleet.settled(limits.slowStartMaxMs), this.#stopped.promise]);
     }
     if (!this.#draining) {
@@ -232,15 +241,15 @@ export class TopologyRun {
   }
 
   /** Publishes the control server's address in the run file, and rewrites the file if it gets lost. */
-  #publish(record: RunRecord): () => void {
+  #publish(record: SupervisorPidRecord): () => void {
     const { dataFolder } = this.#options;
     try {
-      const written = writeRunRecord(dataFolder, record);
+      const written = writeSupervisorPidFile(dataFolder, record);
       if (!written) this.#fail('Another holdfast up took the data folder: stopping.');
     } catch (error) {
       this.#fail(unwritableFolderError(dataFolder, error).message);
     }
-    return keepRunRecord(dataFolder, record);
+    return maintainSupervisorPidFile(dataFolder, record);
   }
 
   #list(): ProcessList {
@@ -282,7 +291,10 @@ export class TopologyRun {
     const missing = rows.filter(({ state }) => state !== 'ready').map(({ instance }) => instance);
     this.#areSuggestionsDue = missing.length > 0;
     if (this.#areSuggestionsDue) {
-      out.lines(['', `${readyText(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`]);
+      out.lines([
+        '',
+        `${describeReadyProcesses(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`,
+      ]);
       this.#showNextSteps();
     } else this.#showSuggestions();
   }
@@ -369,7 +381,7 @@ export class TopologyRun {
     const alive = this.#fleet.rows().filter(({ pid }) => pid !== null).length;
     void this.#fleet.drain().then(() => {
       const done = { stopped: alive, tookMs: performance.now() - startedMs };
-      if (!this.#killed) this.#log.own(stoppedText(done));
+      if (!this.#killed) this.#log.own(describeStoppedProcesses(done));
       this.#stopped.resolve(done);
     });
   }

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { isClusterKey } from '../../foundation/cluster-key/index.ts';
-import { planEngines } from '../../operations/engines/index.ts';
+import { planDatabaseProcesses } from '../../operations/engines/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
-import { notRunningText } from '../commands/not-running.ts';
+import { supervisorNotRunningText } from '../commands/not-running.ts';
 import { commandError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
@@ -17,8 +17,8 @@ import {
 } from './driver/data-folder.ts';
 import { assignPorts } from './driver/ports.ts';
 import { readOsProcessDetails } from './driver/processes.ts';
-import { claimDataFolder, type RunRecord, releaseDataFolder } from './driver/run-file.ts';
-import { listenHostOf, networkVariables, useClusterCertificate } from './network.ts';
+import { claimDataFolder, releaseDataFolder, type SupervisorPidRecord } from './driver/run-file.ts';
+import { listenHostOf, tlsEnvironmentVariables, useClusterCertificate } from './network.ts';
 import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
 import { TopologyRun } from './run.ts';
 
@@ -36,9 +36,9 @@ export async function runTopology(options: UpOptions): Promise<number> {
       );
   }
 
-  const variables = networkVariables(options);
+  const variables = tlsEnvironmentVariables(options);
   makeDataFolder(dataFolder);
-  const record: RunRecord = {
+  const record: SupervisorPidRecord = {
     id: randomUUID(),
     pid: process.pid,
     startTicks: readOsProcessDetails(process.pid)?.startTicks,
@@ -60,7 +60,7 @@ export async function runTopology(options: UpOptions): Promise<number> {
     const controlKey = openClusterKey(dataFolder);
     const waitMs = claim.replaced === undefined ? 0 : limits.orphansWaitMaxMs;
     const engines = options.engines
-      ? await planEngines(topology.processes, dataFolder, environment.PATH ?? '')
+      ? await planDatabaseProcesses(topology.processes, dataFolder, environment.PATH ?? '')
       : undefined;
 
     const reserved = await assignPorts(loopback, engines?.ports ?? [], { waitMs });
@@ -84,10 +84,10 @@ export async function runTopology(options: UpOptions): Promise<number> {
 }
 
 /** Explains that another `up` has the data folder, and prints its processes if it responds. */
-async function takenText({ out, dataFolder }: UpOptions, { pid }: RunRecord): Promise<string> {
+async function takenText({ out, dataFolder }: UpOptions, { pid }: SupervisorPidRecord): Promise<string> {
   const found = await findRunningSupervisor(dataFolder);
   const remedy = 'or choose another --data.';
-  if (found.kind === 'locked') return notRunningText(found, dataFolder);
+  if (found.kind === 'locked') return supervisorNotRunningText(found, dataFolder);
   if (found.kind !== 'running') {
     const problem = `has the data folder ${dataFolder} and does not respond`;
     return `Another holdfast up (pid ${pid}) ${problem}. Stop that process, ${remedy}`;

@@ -8,10 +8,10 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { createCalls } from '../../network/calls/index.ts';
 import {
-  EmbeddedListener,
+  EmbeddedRequestListener,
+  MultiServiceProcess,
   openProject,
   type ProjectSource,
-  ServedProcess,
 } from '../../servers/serve/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 
@@ -53,7 +53,7 @@ export interface Served extends AsyncDisposable {
 export async function serve(source: ProjectSource, options: ServeOptions = {}): Promise<Served> {
   const project = await openProject(source, options.folder);
   const host = nodeHost({ faultsAllowed: false });
-  const served = await ServedProcess.start({
+  const served = await MultiServiceProcess.start({
     ...project,
     host,
     dataFolder: resolve(project.folder, options.dataFolder ?? '.holdfast'),
@@ -64,7 +64,7 @@ export async function serve(source: ProjectSource, options: ServeOptions = {}): 
   const { clusterKey, directory } = served;
   const discovery = directory.discoveryFor(operatorIdentity);
   const calls = createCalls({ host, discovery, links: { clusterKey } });
-  const { listener, upgrade } = new EmbeddedListener(served.front, project.topology.gateway);
+  const { listener, upgrade } = new EmbeddedRequestListener(served.front, project.topology.gateway);
   const stop = (): Promise<void> => served.drain().finally(() => calls.close());
 
   return {

@@ -1,5 +1,5 @@
 import { type StartServicesOptions, TestServices } from '../../application/api/testing/services.ts';
-import { openProject, type ProjectSource, ServedProcess } from '../../servers/serve/index.ts';
+import { MultiServiceProcess, openProject, type ProjectSource } from '../../servers/serve/index.ts';
 
 export interface StartConfigOptions extends StartServicesOptions {
   /** The folder that the paths in a config object are relative to. The default is the working folder. */
@@ -7,7 +7,7 @@ export interface StartConfigOptions extends StartServicesOptions {
 }
 
 /** Runs a whole config as `holdfast serve` does, on free ports and with empty databases. */
-export async function startConfig(
+export async function startServicesFromConfig(
   source: ProjectSource,
   options: StartConfigOptions = {},
 ): Promise<TestServices> {
@@ -15,7 +15,7 @@ export async function startConfig(
   const services = new TestServices(options, new Set());
 
   await services.startTogether(async ({ host, environment, dataFolder, databaseFor }) => {
-    const served = await ServedProcess.start({
+    const served = await MultiServiceProcess.start({
       ...project,
       // A test runs all services in its own process, including those that a deployment runs separately.
       topology: { ...project.topology, serve: undefined },

@@ -21,7 +21,8 @@ export async function startServices(
   source: ProjectSource,
   options?: StartConfigOptions,
 ): Promise<services.TestServices> {
-  if (!Array.isArray(source)) return (await import('./config-services.ts')).startConfig(source, options);
+  if (!Array.isArray(source))
+    return (await import('./config-services.ts')).startServicesFromConfig(source, options);
   return (await import('../../application/api/testing/index.ts')).startServices(source, options);
 }
 

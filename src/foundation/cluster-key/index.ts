@@ -45,7 +45,7 @@ export function readKeyFile(path: string): Keys {
  * Makes the process read its cluster keys from a file and reload them when it changes. Returns the key to
  * send. `inherited` is a key that the file had when a parent process read it. Throws as `readKeyFile` does.
  */
-export function adoptKeyFile(path: string, inherited?: string): string {
+export function useClusterKeyFile(path: string, inherited?: string): string {
   const keys = readKeyFile(path);
   if (inherited !== undefined) given.add(inherited);
   use(keys);
@@ -55,7 +55,7 @@ export function adoptKeyFile(path: string, inherited?: string): string {
 }
 
 /** Makes the process also accept `secondary` in place of `key`, and returns `key`. */
-export function adoptClusterKeys(
+export function acceptSecondaryClusterKey(
   key: string | undefined,
   secondary: string | undefined,
 ): string | undefined {

@@ -50,7 +50,7 @@ export function sanitizeLogFields(fields: LogFields): LogFields {
 }
 
 /** Adds the stack of the field `error`, with those of its causes, unless the line has one. */
-export function withStack(fields: LogFields): LogFields {
+export function withErrorStackField(fields: LogFields): LogFields {
   // A retryable error gets no stack, because an outage or an overload would repeat the same one for every
   // request.
   if (fields.error instanceof HoldfastError && fields.error.retryable) return fields;
@@ -63,7 +63,7 @@ export function withStack(fields: LogFields): LogFields {
  * @internal Converts a thrown value to OpenTelemetry's exception attributes for a span. Secrets are redacted.
  */
 export function exceptionOf(thrown: unknown): Record<string, string> {
-  const { stack } = withStack({ error: thrown });
+  const { stack } = withErrorStackField({ error: thrown });
   return {
     ...(thrown instanceof Error && { 'exception.type': thrown.name }),
     'exception.message': shownText('error', describeError(thrown)),

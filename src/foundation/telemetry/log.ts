@@ -5,7 +5,7 @@ import {
   standardOutputDestination,
 } from './destination.ts';
 import { ecsLineFormat, type LoggedService } from './ecs.ts';
-import { type LogFields, type LogLevel, sanitizeLogFields, withStack } from './fields.ts';
+import { type LogFields, type LogLevel, sanitizeLogFields, withErrorStackField } from './fields.ts';
 import { jsonLineFormat } from './json.ts';
 import type { Attributes } from './metrics/metric.ts';
 import {
@@ -192,7 +192,7 @@ class LevelLogger implements Logger {
     const lead = typeof phrase === 'string' ? phrase : '';
     const given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
     const own = sanitizeLogFields(
-      weights[level] >= weights.error || isBug(given.error) ? withStack(given) : given,
+      weights[level] >= weights.error || isBug(given.error) ? withErrorStackField(given) : given,
     );
     const text = this.#lines.write(level, lead, own);
     const { take, wallMs, trace } = this.#copies;

@@ -3,7 +3,7 @@ import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import { nodeCrypto, nodeTls } from './builtin.ts';
 import { describeCertificate, describeVerificationFailure } from './describe.ts';
 import type { CertificateFiles, TlsCredentials } from './files.ts';
-import { noIdentityText, serviceNameInCertificate, withPeerIdentity } from './identity.ts';
+import { missingServiceIdentityText, serviceNameInCertificate, withPeerIdentity } from './identity.ts';
 import { limits } from './limits.ts';
 
 export interface AcceptorOptions {
@@ -17,13 +17,13 @@ export interface AcceptorOptions {
 }
 
 /** `isMember` is true if the client presented a valid certificate. There is no socket after a failure. */
-export type HandshakeResult = (socket: TLSSocket | undefined, isMember: boolean) => void;
+export type TlsHandshakeCallback = (socket: TLSSocket | undefined, isMember: boolean) => void;
 
 /** Performs the server's side of TLS on accepted connections, and closes those with a bad certificate. */
 export class TlsAcceptor {
   readonly #options: AcceptorOptions;
   readonly #server: Server;
-  readonly #pending = new Map<string, HandshakeResult>();
+  readonly #pending = new Map<string, TlsHandshakeCallback>();
   #credentials: TlsCredentials;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -44,7 +44,7 @@ export class TlsAcceptor {
   }
 
   /** Calls `done` exactly once. Bytes already read must have been put back with `unshift`. */
-  accept(socket: Socket, done: HandshakeResult): void {
+  accept(socket: Socket, done: TlsHandshakeCallback): void {
     const { current } = this.#options.files;
     if (current !== this.#credentials) {
       this.#credentials = current;
@@ -52,7 +52,7 @@ export class TlsAcceptor {
     }
     const id = idOf(socket);
     let isSettled = false;
-    const settle: HandshakeResult = (secure, isMember) => {
+    const settle: TlsHandshakeCallback = (secure, isMember) => {
       if (isSettled) return;
       isSettled = true;
       if (this.#pending.get(id) === settle) this.#pending.delete(id);
@@ -82,7 +82,7 @@ export class TlsAcceptor {
     if (!socket.authorized) why = describeVerificationFailure(socket.authorizationError);
     else if (name !== undefined && certificate?.checkHost(name) === undefined)
       why = `it is not for ${name}`;
-    else if (identity !== undefined && peer === undefined) why = noIdentityText;
+    else if (identity !== undefined && peer === undefined) why = missingServiceIdentityText;
     if (done !== undefined && (certificate === undefined || why === undefined)) {
       done(withPeerIdentity(socket, peer), certificate !== undefined);
       return;

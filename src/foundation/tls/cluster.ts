@@ -1,6 +1,6 @@
 import { HoldfastError } from '../std/index.ts';
 import { CertificateFiles } from './files.ts';
-import { noIdentityText, serviceNameInCertificate } from './identity.ts';
+import { missingServiceIdentityText, serviceNameInCertificate } from './identity.ts';
 
 /**
  * Cluster members send this server name (SNI), by which a public port distinguishes them from other clients.
@@ -48,7 +48,7 @@ export function clusterTls(variables: NodeJS.Dict<string> = process.env): Cluste
   const files = new CertificateFiles({ cert, key, ca });
   const identity = mode === 'on' ? serviceNameInCertificate(files.current.certificate) : undefined;
   if (mode === 'on' && identity === undefined) {
-    const text = `${cert} is no service's own certificate: ${noIdentityText}. See: npx holdfast certs -h`;
+    const text = `${cert} is no service's own certificate: ${missingServiceIdentityText}. See: npx holdfast certs -h`;
     throw new HoldfastError('invalid_argument', text);
   }
   cached = { id, tls: { files, name, identity } };

@@ -6,7 +6,7 @@ import { nodeCrypto, nodeTls } from './builtin.ts';
 import { type ClusterTls, clusterServerName, clusterTls } from './cluster.ts';
 import { describeCertificate, describeVerificationFailure } from './describe.ts';
 import { expiryErrorOf } from './files.ts';
-import { noIdentityText, serviceNameInCertificate } from './identity.ts';
+import { missingServiceIdentityText, serviceNameInCertificate } from './identity.ts';
 
 export interface DialTarget {
   readonly host: string;
@@ -20,7 +20,7 @@ export type DialOptions = Pick<TcpNetConnectOpts, 'allowHalfOpen' | 'keepAlive' 
 
 /**
  * Connects to a peer: with mutual TLS if this process has certificates, otherwise with plain TCP, or in
- * memory to a service of this process. The socket emits `connectedEvent(socket)` once the peer is verified;
+ * memory to a service of this process. The socket emits `socketConnectEventName(socket)` once the peer is verified;
  * nothing written to it is sent before that.
  */
 export function dial({ host, port, isHttps }: DialTarget, options: DialOptions = {}): Socket {
@@ -58,7 +58,7 @@ function asMember({ files, name, identity }: ClusterTls): ConnectionOptions {
         identity !== undefined &&
         serviceNameInCertificate({ subjectAltName: certificate.subjectaltname }) === undefined
       )
-        return new Error(noIdentityText);
+        return new Error(missingServiceIdentityText);
       return name === undefined ? undefined : nodeTls().checkServerIdentity(name, certificate);
     },
   };
@@ -73,7 +73,7 @@ export function isHttpsClient(socket: object): boolean {
   return isEncrypted(socket) && (socket as TLSSocket).servername !== clusterServerName;
 }
 
-export function connectedEvent(socket: Socket): 'connect' | 'secureConnect' {
+export function socketConnectEventName(socket: Socket): 'connect' | 'secureConnect' {
   return isEncrypted(socket) ? 'secureConnect' : 'connect';
 }
 

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Agent, buildConnector } from 'undici';
 import { isLocalHost } from '../local-sockets/index.ts';
 import { clusterTls } from './cluster.ts';
-import { connectedEvent, dial } from './dial.ts';
+import { dial, socketConnectEventName } from './dial.ts';
 import { limits } from './limits.ts';
 
 /** Returns undici's `connect` option, backed by `dial`: an `http:` origin is a member of the cluster. */
@@ -21,7 +21,7 @@ export function clusterConnector(timeoutMs: number): buildConnector.connector {
       if (!isSettled) callback(error, null);
       isSettled = true;
     });
-    socket.once(connectedEvent(socket), () => {
+    socket.once(socketConnectEventName(socket), () => {
       clearTimeout(timer);
       isSettled = true;
       callback(null, socket);

@@ -7,7 +7,7 @@ export const operatorIdentity = 'operator';
 const suffix = '.service.holdfast.internal';
 
 /** The DNS name that makes a certificate a service's own. */
-export const identityHost = (service: string): string => service + suffix;
+export const serviceIdentityDnsName = (service: string): string => service + suffix;
 
 /** Returns the service that a certificate names, or undefined unless it names exactly one. */
 export function serviceNameInCertificate({
@@ -21,7 +21,7 @@ export function serviceNameInCertificate({
   return name !== undefined && /^[a-z0-9][a-z0-9-]*$/.test(name) ? name : undefined;
 }
 
-export const noIdentityText = `it does not have exactly one DNS name such as ${identityHost('orders')}`;
+export const missingServiceIdentityText = `it does not have exactly one DNS name such as ${serviceIdentityDnsName('orders')}`;
 
 /**
  * The peer's identity is stored as a property of the socket, because HTTP/2 exposes its socket only through a

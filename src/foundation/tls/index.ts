@@ -3,13 +3,20 @@ export { TlsAcceptor } from './acceptor.ts';
 export { clusterHttpAgent, connectionIdleMs } from './agent.ts';
 export { clusterServerName, clusterTls, tlsVariables } from './cluster.ts';
 export { describeCertificate } from './describe.ts';
-export { connectedEvent, type DialTarget, dial, isEncrypted, isHttpsClient, resetSocket } from './dial.ts';
+export {
+  type DialTarget,
+  dial,
+  isEncrypted,
+  isHttpsClient,
+  resetSocket,
+  socketConnectEventName,
+} from './dial.ts';
 export { CertificateFiles, type TlsCredentials } from './files.ts';
 export { clusterConnector, fetchInCluster } from './http.ts';
 export {
   callerOf,
-  identityHost,
   operatorIdentity,
+  serviceIdentityDnsName,
   serviceNameInCertificate,
   withPeerIdentity,
 } from './identity.ts';

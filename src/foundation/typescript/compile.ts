@@ -1,9 +1,9 @@
 import { stripTypeScriptTypes } from 'node:module';
 import { readCompileCache, sourceFingerprintOf, writeCompileCache } from './cache.ts';
 import { resolvesWithoutLoader } from './for-node.ts';
-import { type ModuleImportsAndExports, moduleShapeOf } from './shape.ts';
+import { type ModuleImportsAndExports, parseImportsAndExports } from './shape.ts';
 import { transformOptionsOf, transformTypeScript } from './transform.ts';
-import { assignsClassFields } from './tsconfig.ts';
+import { usesLegacyClassFields } from './tsconfig.ts';
 
 /** A source file as JavaScript. It may still import names that are types. */
 export interface CompiledSource {
@@ -60,7 +60,7 @@ function optionsWanted(
 ): string | undefined {
   const needsTransformer =
     shape === undefined ||
-    (shape.hasClassFields && assignsClassFields(file) && !resolvesWithoutLoader(file, shape));
+    (shape.hasClassFields && usesLegacyClassFields(file) && !resolvesWithoutLoader(file, shape));
   return needsTransformer ? JSON.stringify(transformOptionsOf(file)) : undefined;
 }
 
@@ -69,7 +69,7 @@ function stripped(file: string, source: string): Omit<CompiledSource, 'fingerpri
   if (file.endsWith('x')) return undefined;
   try {
     const code = stripTypes(source);
-    const shape = moduleShapeOf(code, source);
+    const shape = parseImportsAndExports(code, source);
     return shape.exportsUndeclared ? undefined : { code, shape, strippedShape: shape };
   } catch {
     return undefined;
@@ -80,7 +80,7 @@ function transformed(file: string, source: string): Omit<CompiledSource, 'finger
   const options = transformOptionsOf(file);
   const code = transformTypeScript(file, source, options);
   try {
-    return { code, shape: moduleShapeOf(code, source), options: JSON.stringify(options) };
+    return { code, shape: parseImportsAndExports(code, source), options: JSON.stringify(options) };
   } catch (cause) {
     throw new SyntaxError(`${file}: ${(cause as Error).message.replace(/ \(\d+:\d+\)$/, '')}`, { cause });
   }

@@ -14,7 +14,7 @@ export const isHoldfastModule = (url: string): boolean => url.startsWith(ownCode
  * different copies of Holdfast. If `url` is in another copy of the same version, this returns the running
  * copy's entry point.
  */
-export function resolveToRunningCopy(specifier: string, url: string): string | undefined {
+export function resolveToRunningHoldfast(specifier: string, url: string): string | undefined {
   if (!/^holdfast(\/|$)/.test(specifier) || isHoldfastModule(url)) return undefined;
 
   const [, root, path] = entryPoint.exec(url) ?? [];

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import module, { type LoadHookSync, type ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileSource, previouslyCompiledSource, runsWithoutLoader } from './compile.ts';
-import { isHoldfastModule, resolveToRunningCopy } from './copies.ts';
+import { isHoldfastModule, resolveToRunningHoldfast } from './copies.ts';
 import { isNativeResolutionActive, markNeedsLoader } from './for-node.ts';
 import {
   commonJsFacadeSource,
@@ -11,7 +11,7 @@ import {
   isCommonJsFacade,
   jsonModule,
 } from './interop.ts';
-import { findFile, findSource, isSourceFile, resolvePathAlias } from './resolve.ts';
+import { isSourceFile, resolveFileOrIndex, resolvePathAlias, resolveSourceFile } from './resolve.ts';
 import { withoutTypeImports } from './type-imports.ts';
 
 /** Two copies of Holdfast in a process must not both add hooks. */
@@ -41,7 +41,8 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
 
   const requests = isImport(context) ? previouslyCompiledSource(parent)?.shape.requests : undefined;
   const wanted = requests?.filter((each) => each.specifier === specifier);
-  const url = resolveToRunningCopy(specifier, resolved.url) ?? commonJsFacadeUrl(resolved, wanted ?? []);
+  const url =
+    resolveToRunningHoldfast(specifier, resolved.url) ?? commonJsFacadeUrl(resolved, wanted ?? []);
   return url === undefined ? resolved : { url, shortCircuit: true };
 };
 
@@ -75,7 +76,8 @@ function resolveFrom(parent: string, specifier: string, askNode: () => Resolved)
     const isInstalledScript = !isSourceFile(parent) && /[\\/]node_modules[\\/]/.test(parent);
     if (isInstalledScript || !notFoundCodes.includes(code)) throw error;
 
-    const found = url === undefined ? findSource(specifier, parent) : findFile(fileURLToPath(url));
+    const found =
+      url === undefined ? resolveSourceFile(specifier, parent) : resolveFileOrIndex(fileURLToPath(url));
     if (found === undefined) throw error;
     return resolvedTo(found);
   }

@@ -22,12 +22,12 @@ const isPath = (specifier: string): boolean => /^\.\.?(\/|$)/.test(specifier) ||
 export const isSourceFile = (file: string): boolean => /\.([cm]?ts|[jt]sx)$/.test(file);
 
 /** Returns the file that a relative path or one of the tsconfig's `paths` means. */
-export function findSource(specifier: string, parentFile: string): string | undefined {
+export function resolveSourceFile(specifier: string, parentFile: string): string | undefined {
   if (!isPath(specifier)) return resolvePathAlias(specifier, parentFile);
 
   const path = resolve(dirname(parentFile), specifier);
   const namesFolder = /(^|\/)\.{0,2}$/.test(specifier);
-  return findFile(namesFolder ? join(path, 'index') : path);
+  return resolveFileOrIndex(namesFolder ? join(path, 'index') : path);
 }
 
 export function resolvePathAlias(specifier: string, parentFile: string): string | undefined {
@@ -35,12 +35,12 @@ export function resolvePathAlias(specifier: string, parentFile: string): string 
 
   return aliasTargets(specifier, parentFile)
     .filter((target) => !/\.d\.[cm]?ts$|[\\/]node_modules[\\/]/.test(target))
-    .map((target) => findFile(target))
+    .map((target) => resolveFileOrIndex(target))
     .find((file) => file !== undefined);
 }
 
 /** Completes a path that lacks its extension, names compiled output, or names a folder with an index. */
-export function findFile(path: string): string | undefined {
+export function resolveFileOrIndex(path: string): string | undefined {
   const extension = extname(path);
   const stem = path.slice(0, path.length - extension.length);
   const candidates = [

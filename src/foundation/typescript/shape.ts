@@ -64,7 +64,7 @@ const nameOf = (node: Acorn.Identifier | Acorn.Literal): string =>
 const rangeOf = ({ start, end }: Acorn.Node): SourceRange => [start, end];
 
 /** Throws a `SyntaxError` unless `code` is JavaScript. `source` is the TypeScript that it came from. */
-export function moduleShapeOf(code: string, source: string): ModuleImportsAndExports {
+export function parseImportsAndExports(code: string, source: string): ModuleImportsAndExports {
   const { body, sourceType } = parse(code);
   const exportLists = body.flatMap((node) =>
     node.type === 'ExportNamedDeclaration' && !node.source ? node.specifiers : [],

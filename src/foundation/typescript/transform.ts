@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import type * as Swc from '@swc/wasm';
-import { assignsClassFields, compilerOptionsOf } from './tsconfig.ts';
+import { compilerOptionsOf, usesLegacyClassFields } from './tsconfig.ts';
 
 /** The options of SWC that the file's tsconfig implies. */
 export function transformOptionsOf(file: string): object {
@@ -29,7 +29,7 @@ export function transformOptionsOf(file: string): object {
       transform: {
         ...(hasLegacyDecorators ? { legacyDecorator: true } : { decoratorVersion: '2023-11' }),
         decoratorMetadata: hasLegacyDecorators && options.emitDecoratorMetadata === true,
-        useDefineForClassFields: !assignsClassFields(file),
+        useDefineForClassFields: !usesLegacyClassFields(file),
         react: { ...react, throwIfNamespace: false },
       },
     },

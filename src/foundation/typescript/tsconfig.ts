@@ -29,7 +29,7 @@ export function compilerOptionsOf(file: string): CompilerOptions {
 }
 
 /** Whether a class field without an initializer is only a type, as before ES2022. ORM models rely on that. */
-export function assignsClassFields(file: string): boolean {
+export function usesLegacyClassFields(file: string): boolean {
   const oldTarget = /\bes(3|5|6|201\d|202[01])\b/i;
   const tsconfig = nearestTsconfig(dirname(file));
   if (tsconfig === undefined) return false;

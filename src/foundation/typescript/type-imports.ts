@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { type CompiledSource, compileSource, runsWithoutLoader } from './compile.ts';
 import { resolveThroughHooks } from './hook-chain.ts';
-import { findFile, isSourceFile } from './resolve.ts';
+import { isSourceFile, resolveFileOrIndex } from './resolve.ts';
 import type { ImportBinding, SourceRange } from './shape.ts';
 
 // `import { Order }` does not say whether Order is a type, and Node refuses to link an import of a type. A
@@ -104,7 +104,10 @@ function targetOf(specifier: string, parent: string): string | undefined {
   try {
     const id = resolveThroughHooks(specifier, parent);
     if (!isAbsolute(id) || /[\\/]node_modules[\\/]/.test(id)) return undefined;
-    return findFile(id) ?? findFile(`${resolve(dirname(parent), specifier).replace(/\.js$/, '')}.d.ts`);
+    return (
+      resolveFileOrIndex(id) ??
+      resolveFileOrIndex(`${resolve(dirname(parent), specifier).replace(/\.js$/, '')}.d.ts`)
+    );
   } catch {
     // Node reports the unresolved import when it links the module.
     return undefined;

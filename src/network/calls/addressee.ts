@@ -5,7 +5,7 @@
  * distinguishes it from an application's 421, such as that of a replica that is not the leader.
  *
  * A program that does not know the header usually responds 404 or 405. An instance that is registered with
- * `addresseeMetadata` echoes the header in those responses, so one without it comes from another program.
+ * `serviceNameEchoMetadata` echoes the header in those responses, so one without it comes from another program.
  */
 import { authorityOf, Misdirected } from '../../foundation/std/index.ts';
 import type { Outcome } from './core/events.ts';
@@ -15,14 +15,16 @@ import { type Instance, isRegisteredInstance } from './discovery.ts';
 export const addresseeHeader = 'x-holdfast-service';
 
 /** @internal */
-export const addresseeMetadata = (service: string): { readonly named: string } => ({ named: service });
+export const serviceNameEchoMetadata = (service: string): { readonly named: string } => ({
+  named: service,
+});
 
 /**
  * Returns the value of the header that names the target service of a request, or undefined for a fixed
  * address. The registered service name takes precedence, because a caller may know the service by an alias.
  * @internal
  */
-export const addresseeHeaderValue = (service: string, instance: Instance): string | undefined =>
+export const targetServiceHeaderValue = (service: string, instance: Instance): string | undefined =>
   isRegisteredInstance(instance)
     ? `${encodeURIComponent(instance.metadata?.named ?? service)}@${authorityOf(instance)}`
     : undefined;
@@ -42,7 +44,7 @@ export function isForAnotherService(
 }
 
 /** @internal Whether a response with this status must echo the header that names the target service. */
-export const mustEchoAddressee = (status: number): boolean => status === 404 || status === 405;
+export const mustEchoTargetServiceHeader = (status: number): boolean => status === 404 || status === 405;
 
 /**
  * @internal Returns the failure for an attempt that reached a different program than its addressee, or
@@ -53,7 +55,8 @@ export function misdirectionError(
   status: number,
   hasAddressee: boolean,
 ): Extract<Outcome, { type: 'failed' }> | undefined {
-  const isStranger = mustEchoAddressee(status) && !hasAddressee && instance.metadata?.named !== undefined;
+  const isStranger =
+    mustEchoTargetServiceHeader(status) && !hasAddressee && instance.metadata?.named !== undefined;
   const isRefusedByAnotherService = status === 421 && hasAddressee;
   if (!(isRefusedByAnotherService || isStranger) || !isRegisteredInstance(instance)) return undefined;
   return { type: 'failed', error: new Misdirected(`${instance.id} at ${authorityOf(instance)}`) };

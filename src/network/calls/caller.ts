@@ -137,7 +137,7 @@ export interface CallsOptions {
 }
 
 /** The part of `Calls` that a transport uses. */
-export interface TransportCaller extends Pick<Calls, 'repeatability'> {
+export interface TransportCallStarter extends Pick<Calls, 'repeatability'> {
   readonly clock: Clock;
   /** Starts a call; it fails with `failed_precondition` after `close`. */
   start(service: string, exchange: Exchange, options: CallOptions): void;

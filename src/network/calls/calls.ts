@@ -10,18 +10,18 @@ import type {
   CallsOptions,
   FetchInit,
   RequestOptions,
-  TransportCaller,
+  TransportCallStarter,
   TransportOptions,
 } from './caller.ts';
 import { attemptHeader, CallContext, currentContext, timeoutHeader } from './context.ts';
 import type { UpstreamState } from './core/explain.ts';
 import { type Repeatability, repeatabilityOf } from './core/repeatability.ts';
 import type { CallTerms } from './core/terms.ts';
-import { DeclaredRoutes } from './declared-routes.ts';
+import { IdempotentRouteMatcher } from './declared-routes.ts';
 import type { Instance } from './discovery.ts';
 import type { Exchange, Target } from './driver/exchange.ts';
 import { type CallOptions, UpstreamDriver } from './driver/upstream.ts';
-import { callAsFetch } from './fetch.ts';
+import { fetchFromService } from './fetch.ts';
 import type { GrpcConnections } from './grpc/connections.ts';
 import { LazyGrpc } from './grpc/lazy.ts';
 import { ServiceDispatcher } from './http/dispatcher.ts';
@@ -44,7 +44,7 @@ export function createCalls(options: CallsOptions): Calls {
   return new ProcessCalls(options);
 }
 
-class ProcessCalls implements Calls, TransportCaller {
+class ProcessCalls implements Calls, TransportCallStarter {
   readonly #options: CallsOptions;
   readonly #upstreams = new Map<string, UpstreamDriver>();
   readonly #pools = new ConnectionPools();
@@ -53,7 +53,7 @@ class ProcessCalls implements Calls, TransportCaller {
   readonly #instances = new Map<string, readonly Instance[]>();
   readonly #outside = AsyncLocalStorage.snapshot();
   readonly #policies = new Map<string, UpstreamPolicy>();
-  readonly #declared = new Map<string, DeclaredRoutes>();
+  readonly #declared = new Map<string, IdempotentRouteMatcher>();
   #closed = false;
 
   constructor(options: CallsOptions) {
@@ -66,7 +66,7 @@ class ProcessCalls implements Calls, TransportCaller {
     checkPolicies(policies);
     for (const [service, policy] of Object.entries(policies)) {
       this.#policies.set(service, policy);
-      this.#declared.set(service, new DeclaredRoutes(policy.idempotent ?? []));
+      this.#declared.set(service, new IdempotentRouteMatcher(policy.idempotent ?? []));
       this.#upstreams.get(service)?.adopt(policy);
     }
   }
@@ -90,7 +90,7 @@ class ProcessCalls implements Calls, TransportCaller {
 
   /** An arrow function, so that it keeps `this` when it is passed to a library as its `fetch` option. */
   readonly fetch = (input: string | URL | Request, init?: FetchInit): Promise<Response> => {
-    return callAsFetch(this, input, init, (service, options, { mayLast, silenceMs }) => {
+    return fetchFromService(this, input, init, (service, options, { mayLast, silenceMs }) => {
       return new Promise((resolve, reject) => {
         const { request, call } = this.#prepareHttp(service, options);
         const { clock } = this;

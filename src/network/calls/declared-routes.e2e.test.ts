@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { DeclaredRoutes } from './declared-routes.ts';
+import { IdempotentRouteMatcher } from './declared-routes.ts';
 
 const has = (route: string, line: string): boolean => {
   const [method = '', ...path] = line.split(' ');
-  return new DeclaredRoutes([route]).has(method, path.join(' '));
+  return new IdempotentRouteMatcher([route]).has(method, path.join(' '));
 };
 
 describe('declared routes', () => {
@@ -49,13 +49,13 @@ describe('declared routes', () => {
   });
 
   it('matches any of several routes, and nothing when none is declared', () => {
-    const routes = new DeclaredRoutes(['POST /a', 'PATCH /b/:id']);
+    const routes = new IdempotentRouteMatcher(['POST /a', 'PATCH /b/:id']);
     expect([routes.has('POST', '/a'), routes.has('PATCH', '/b/1'), routes.has('POST', '/b/1')]).toEqual([
       true,
       true,
       false,
     ]);
-    expect(new DeclaredRoutes([]).has('POST', '/a')).toBe(false);
+    expect(new IdempotentRouteMatcher([]).has('POST', '/a')).toBe(false);
   });
 
   it.each([
@@ -70,11 +70,11 @@ describe('declared routes', () => {
     '',
     'POST /a\n',
   ])('rejects the invalid route %j', (route) => {
-    expect(() => new DeclaredRoutes([route])).toThrow('An idempotent route is a method and a path');
+    expect(() => new IdempotentRouteMatcher([route])).toThrow('An idempotent route is a method and a path');
   });
 
   it('matches against a 1 MB path within five seconds', () => {
-    const routes = new DeclaredRoutes([`POST ${'/:x'.repeat(30)}/end`]);
+    const routes = new IdempotentRouteMatcher([`POST ${'/:x'.repeat(30)}/end`]);
     const startedAtMs = performance.now();
     expect(routes.has('POST', '/a'.repeat(500_000))).toBe(false);
     expect(routes.has('POST', `/${'a'.repeat(1_000_000)}`)).toBe(false);

@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 
 /** The routes of a service that a policy declares idempotent: `POST /orders/:id/cancel`. */
-export class DeclaredRoutes {
+export class IdempotentRouteMatcher {
   readonly #patterns: readonly RegExp[];
 
   /** Throws `invalid_argument` for an invalid route. */

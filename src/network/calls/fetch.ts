@@ -1,5 +1,5 @@
 import { authorityOf, HoldfastError } from '../../foundation/std/index.ts';
-import type { FetchInit, RequestOptions, TransportCaller } from './caller.ts';
+import type { FetchInit, RequestOptions, TransportCallStarter } from './caller.ts';
 import { currentContext } from './context.ts';
 import { checkIntegrity, toFetchResponse } from './fetch-response.ts';
 import type { RawFetchResponse } from './http/fetched.ts';
@@ -26,8 +26,8 @@ const bodyHeaders = [
  * Makes a call with the interface of `fetch`. As in `fetch`, an aborted signal rejects with its reason; every
  * other failure is a HoldfastError. One deadline covers all redirects.
  */
-export async function callAsFetch(
-  caller: TransportCaller,
+export async function fetchFromService(
+  caller: TransportCallStarter,
   input: string | URL | Request,
   init: FetchInit | undefined,
   send: Send,
@@ -124,7 +124,7 @@ function badRedirect({ origin, pathname }: URL, why: string): HoldfastError {
 /** Buffers the request body before the call begins, so that it can be resent. The call timeout applies. */
 async function bodyOf(
   request: Request,
-  caller: TransportCaller,
+  caller: TransportCallStarter,
   requestedMs: number | undefined,
 ): Promise<Uint8Array> {
   request.signal.throwIfAborted();

@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ResponsePreferences } from './caller.ts';
-import { DeclaredRoutes } from './declared-routes.ts';
+import { IdempotentRouteMatcher } from './declared-routes.ts';
 import { limits } from './limits.ts';
 import type { UpstreamPolicy } from './policy.ts';
 
@@ -75,7 +75,7 @@ export function checkResponsePreferences({
 
 function checkRoutes(service: string, routes: readonly string[]): void {
   try {
-    new DeclaredRoutes(routes);
+    new IdempotentRouteMatcher(routes);
   } catch (cause) {
     if (!(cause instanceof HoldfastError)) throw cause;
     throw wrong(service, `is invalid: ${cause.message}`);

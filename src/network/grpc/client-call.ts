@@ -32,12 +32,12 @@ export interface ClientCall {
 }
 
 /** What a call needs of its connection. */
-export interface CallConnection {
+export interface GrpcCallConnection {
   /** Names the instance in errors. */
   readonly where: string;
   /** The number of bytes received so far. */
   readonly bytesHeard: number;
-  ended(call: StreamedCall): void;
+  ended(call: Http2GrpcClientCall): void;
   /** Reports an abandoned call. If nothing has been received since it began, the peer may be dead. */
   suspect(bytesHeardBefore: number): void;
   /** Why the call provably did not reach the peer's application; undefined when it may have. */
@@ -47,9 +47,9 @@ export interface CallConnection {
 const { NGHTTP2_CANCEL, NGHTTP2_STREAM_STATE_IDLE } = http2.constants;
 
 /** A call as a stream of its connection. */
-export class StreamedCall implements ClientCall {
+export class Http2GrpcClientCall implements ClientCall {
   readonly #stream: http2.ClientHttp2Stream;
-  readonly #connection: CallConnection;
+  readonly #connection: GrpcCallConnection;
   readonly #sink: CallSink;
   readonly #reader: MessageReader;
   readonly #bytesHeardBefore: number;
@@ -69,7 +69,7 @@ export class StreamedCall implements ClientCall {
 
   constructor(
     stream: http2.ClientHttp2Stream,
-    line: CallConnection,
+    line: GrpcCallConnection,
     sink: CallSink,
     reader: MessageReader,
   ) {

@@ -2,7 +2,12 @@ import * as http2 from 'node:http2';
 import type * as net from 'node:net';
 import { authorityOf } from '../../foundation/std/index.ts';
 import { type DialTarget, dial, isEncrypted } from '../../foundation/tls/index.ts';
-import { type CallConnection, type CallSink, type ClientCall, StreamedCall } from './client-call.ts';
+import {
+  type CallSink,
+  type ClientCall,
+  type GrpcCallConnection,
+  Http2GrpcClientCall,
+} from './client-call.ts';
 import { limits } from './limits.ts';
 import { contentType, FrameReader, type MessageReader } from './wire.ts';
 
@@ -10,13 +15,13 @@ import { contentType, FrameReader, type MessageReader } from './wire.ts';
  * One HTTP/2 connection to an instance, which carries any number of calls and never reconnects. It uses
  * Node's timers, because it needs a real socket and is never simulated. @internal
  */
-export class GrpcConnection implements CallConnection {
+export class GrpcConnection implements GrpcCallConnection {
   readonly where: string;
   readonly #authority: string;
   readonly #scheme: string;
   readonly #socket: net.Socket;
   readonly #session: http2.ClientHttp2Session;
-  readonly #calls = new Set<StreamedCall>();
+  readonly #calls = new Set<Http2GrpcClientCall>();
   #whenConnected: (() => void)[] = [];
   #failure: Error | undefined;
   #connected = false;
@@ -92,7 +97,7 @@ export class GrpcConnection implements CallConnection {
         : ['content-type', contentType]),
       ...headers,
     ]);
-    const call = new StreamedCall(stream, this, sink, reader);
+    const call = new Http2GrpcClientCall(stream, this, sink, reader);
     this.#calls.add(call);
     return call;
   }
@@ -118,7 +123,7 @@ export class GrpcConnection implements CallConnection {
     if (!this.#session.destroyed) this.#session.destroy();
   }
 
-  ended(call: StreamedCall): void {
+  ended(call: Http2GrpcClientCall): void {
     this.#calls.delete(call);
     if (this.#isLeaving) this.close();
   }

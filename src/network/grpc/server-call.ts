@@ -6,7 +6,7 @@ import { acceptedEncodings, type Compression, responseCompression } from './comp
 import type { BufferedBytesCounter } from './held-bytes.ts';
 import { limits } from './limits.ts';
 import type { GrpcCall } from './service.ts';
-import { contentType, parseTimeout, statusFields } from './wire.ts';
+import { contentType, grpcStatusHeaders, parseTimeout } from './wire.ts';
 
 /**
  * The events of a gRPC server: the end of each call, and any error of a handler other than a HoldfastError.
@@ -170,7 +170,7 @@ export class ServerCall implements GrpcCall {
     }
     const failure = known ? error : new HoldfastError('internal', 'The service failed to respond.');
     this.headersSent = true;
-    this.endWith({ ...(this.stream.headersSent ? {} : acceptEncoding), ...statusFields(failure) });
+    this.endWith({ ...(this.stream.headersSent ? {} : acceptEncoding), ...grpcStatusHeaders(failure) });
   }
 
   /**
@@ -196,7 +196,7 @@ export class ServerCall implements GrpcCall {
   /** Ends the call because it has timed out. */
   expire(text: string): void {
     const begun = this.stream.headersSent;
-    this.endWith(statusFields(new HoldfastError('deadline_exceeded', text)));
+    this.endWith(grpcStatusHeaders(new HoldfastError('deadline_exceeded', text)));
     // Trailers would wait behind data that the client is not reading, so the stream is reset. The client has
     // its own deadline.
     if (begun) this.stream.close(NGHTTP2_CANCEL);

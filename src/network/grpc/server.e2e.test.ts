@@ -10,7 +10,7 @@ import { limits } from './limits.ts';
 import { GrpcServer, serverOptions } from './server.ts';
 import type { GrpcEvent } from './server-call.ts';
 import { type GrpcCall, grpcService } from './service.ts';
-import { textService } from './testing/index.ts';
+import { stringGrpcServiceDescriptor } from './testing/index.ts';
 import { frameOf } from './wire.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -40,7 +40,7 @@ let session: http2.ClientHttp2Session;
 let accepted: http2.ServerHttp2Session;
 const events: GrpcEvent[] = [];
 
-const desc = textService('test.Subject', [
+const desc = stringGrpcServiceDescriptor('test.Subject', [
   { name: 'Ask' },
   { name: 'Gather', clientStreaming: true },
   { name: 'List', serverStreaming: true },

@@ -191,7 +191,7 @@ function wholeMs(value: unknown): number | undefined {
 }
 
 /** The headers that carry an error as a call's status. */
-export function statusFields(error: HoldfastError): Record<string, string> {
+export function grpcStatusHeaders(error: HoldfastError): Record<string, string> {
   const fields: Record<string, string> = {
     'grpc-status': String(error.grpcStatus),
     'grpc-message': encodeStatusMessage(error.message),

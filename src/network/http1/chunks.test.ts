@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { ChunkReader, FieldNames, headIncomplete, limits } from './index.ts';
+import { ChunkReader, HeaderNameMatcher, httpHeadIncomplete, limits } from './index.ts';
 import type { ParseResult } from './testing/messages.ts';
-import { readInAllSplits } from './testing/splits.ts';
+import { parseAtEveryChunkBoundary } from './testing/splits.ts';
 
 const head = 'POST / HTTP/1.1\r\nHost: shop\r\nTransfer-Encoding: chunked\r\n\r\n';
 const next = 'GET /next HTTP/1.1\r\nHost: shop\r\n\r\n';
-const read = (body: string): ParseResult => readInAllSplits(head + body + next);
+const read = (body: string): ParseResult => parseAtEveryChunkBoundary(head + body + next);
 
 describe('chunked encoding', () => {
   it.each([
@@ -58,18 +58,22 @@ describe('chunked encoding', () => {
 
   it('limits the total size of chunk extensions', () => {
     const small = { limits: { chunkExtensionBytesMax: 4 } };
-    expect(readInAllSplits(`${head}1;a\r\nx\r\n1;a=b\r\nx\r\n0\r\n\r\n`, small).problem).toBeUndefined();
-    expect(readInAllSplits(`${head}1;ab\r\nx\r\n1;a=b\r\nx\r\n0\r\n\r\n`, small).problem).toEqual({
-      status: 400,
-      message: 'The extensions of the chunks are too long.',
-    });
+    expect(
+      parseAtEveryChunkBoundary(`${head}1;a\r\nx\r\n1;a=b\r\nx\r\n0\r\n\r\n`, small).problem,
+    ).toBeUndefined();
+    expect(parseAtEveryChunkBoundary(`${head}1;ab\r\nx\r\n1;a=b\r\nx\r\n0\r\n\r\n`, small).problem).toEqual(
+      {
+        status: 400,
+        message: 'The extensions of the chunks are too long.',
+      },
+    );
   });
 
   it('passes chunk data on without copying it', () => {
-    const reader = new ChunkReader(new FieldNames(), limits);
+    const reader = new ChunkReader(new HeaderNameMatcher(), limits);
     const pieces: Buffer[] = [];
     reader.reset();
-    expect(reader.take(Buffer.from('3\r\n'), 0, (data) => pieces.push(data))).toBe(headIncomplete);
+    expect(reader.take(Buffer.from('3\r\n'), 0, (data) => pieces.push(data))).toBe(httpHeadIncomplete);
     const bytes = Buffer.from('abc');
     reader.take(bytes, 0, (data) => pieces.push(data));
     expect(pieces).toHaveLength(1);
@@ -98,6 +102,6 @@ describe('a trailer', () => {
   it('a trailer is rejected with 431 beyond trailerBytesMax', () => {
     const long = `0\r\nX: ${'x'.repeat(60)}\r\n\r\n`;
     const small = { limits: { trailerBytesMax: 64 } };
-    expect(readInAllSplits(head + long, small).problem?.status).toBe(431);
+    expect(parseAtEveryChunkBoundary(head + long, small).problem?.status).toBe(431);
   });
 });

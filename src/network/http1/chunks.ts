@@ -1,6 +1,6 @@
 import { carriageReturn, lineFeed } from './characters.ts';
-import { type FieldNames, headerFieldCodes } from './field-names.ts';
-import { HeadReader, headIncomplete, refused } from './head.ts';
+import { type HeaderNameMatcher, headerFieldCodes } from './field-names.ts';
+import { HttpHeadParser, httpHeadIncomplete, httpHeadInvalid } from './head.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
@@ -17,7 +17,7 @@ const phase = {
 /** Decodes a chunked body (RFC 9112, 7.1). Extensions are bounded and dropped. */
 export class ChunkReader {
   /** The trailers, once `take` has returned the end of the body. */
-  readonly trailer: HeadReader;
+  readonly trailer: HttpHeadParser;
   problem: ParseProblem | undefined;
   readonly #limits: Http1Limits;
   #phase: number = phase.size;
@@ -27,9 +27,13 @@ export class ChunkReader {
   #extension = '';
   #extensionsLength = 0;
 
-  constructor(names: FieldNames, limits: Http1Limits) {
+  constructor(names: HeaderNameMatcher, limits: Http1Limits) {
     this.#limits = limits;
-    this.trailer = new HeadReader(names, { ...limits, headBytesMax: limits.trailerBytesMax }, 'trailer');
+    this.trailer = new HttpHeadParser(
+      names,
+      { ...limits, headBytesMax: limits.trailerBytesMax },
+      'trailer',
+    );
   }
 
   reset(): void {
@@ -40,7 +44,7 @@ export class ChunkReader {
 
   /**
    * Passes the chunk data in `bytes`, starting at `from`, to `onData` without copying. Returns the offset at
-   * which the body ends, `headIncomplete` or `refused`.
+   * which the body ends, `httpHeadIncomplete` or `refused`.
    */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void): number {
     let at = from;
@@ -55,11 +59,11 @@ export class ChunkReader {
         return this.#takeTrailer(bytes, at);
       } else {
         this.problem = this.#takeByte(bytes[at] as number);
-        if (this.problem !== undefined) return refused;
+        if (this.problem !== undefined) return httpHeadInvalid;
         at++;
       }
     }
-    return headIncomplete;
+    return httpHeadIncomplete;
   }
 
   #takeByte(byte: number): ParseProblem | undefined {
@@ -126,7 +130,7 @@ export class ChunkReader {
 
   #takeTrailer(bytes: Buffer, from: number): number {
     const end = this.trailer.take(bytes, from);
-    if (end === refused) this.problem = this.trailer.problem;
+    if (end === httpHeadInvalid) this.problem = this.trailer.problem;
     if (end < 0) return end;
     for (let index = 0; index < this.trailer.fieldCount; index++) {
       // Headers that affect framing or routing are not allowed in trailers (RFC 9110, 6.5.1).
@@ -134,7 +138,7 @@ export class ChunkReader {
         this.problem = badRequestProblem(
           `The trailer has a header that must not be there: ${this.trailer.nameAt(index)}.`,
         );
-        return refused;
+        return httpHeadInvalid;
       }
     }
     return end;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { FieldNames, headerFieldCodes } from './index.ts';
+import { HeaderNameMatcher, headerFieldCodes } from './index.ts';
 
-const names = new FieldNames({
+const names = new HeaderNameMatcher({
   'x-forwarded-for': headerFieldCodes.firstOwn,
   forwarded: headerFieldCodes.firstOwn + 1,
 });

@@ -1,4 +1,4 @@
-import { dash, underscore } from './characters.ts';
+import { dashByte, underscoreByte } from './characters.ts';
 
 /** Codes that classify headers for parsers and proxies. Codes from `firstOwn` on are user-defined. */
 export const headerFieldCodes = {
@@ -41,7 +41,7 @@ export interface KnownHeader {
 }
 
 /** Recognises the relevant headers without allocating a string for each name, since most are irrelevant. */
-export class FieldNames {
+export class HeaderNameMatcher {
   readonly #byLength: (readonly KnownHeader[] | undefined)[] = [];
   /** Matches every name that starts with this prefix. */
   readonly #prefix: KnownHeader | undefined;
@@ -77,7 +77,7 @@ function compare(text: string, start: number, name: string): 'same' | 'lookalike
     const code = text.charCodeAt(start + index);
     const wanted = name.charCodeAt(index);
     if (code === wanted || (code | 0x20) === wanted) continue;
-    if (wanted !== dash || code !== underscore) return 'none';
+    if (wanted !== dashByte || code !== underscoreByte) return 'none';
     likeness = 'lookalike';
   }
   return likeness;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { connectionOptionBits, connectionOptions, parseContentLength } from './framing.ts';
-import { FieldNames, HeadReader, headerFieldCodes, limits } from './index.ts';
+import { connectionOptionBits, parseConnectionHeader, parseContentLength } from './framing.ts';
+import { HeaderNameMatcher, HttpHeadParser, headerFieldCodes, limits } from './index.ts';
 
 describe('Content-Length', () => {
   it('Content-Length accepts only plain decimal digits without leading zeros', () => {
@@ -15,9 +15,13 @@ describe('Content-Length', () => {
 
 describe('the Connection header', () => {
   function read(value: string, ...fields: string[]) {
-    const head = new HeadReader(new FieldNames({ 'x-own': headerFieldCodes.firstOwn }), limits, 'trailer');
+    const head = new HttpHeadParser(
+      new HeaderNameMatcher({ 'x-own': headerFieldCodes.firstOwn }),
+      limits,
+      'trailer',
+    );
     head.take(Buffer.from([...fields, '', ''].join('\r\n')), 0);
-    const options = connectionOptions(head, value);
+    const options = parseConnectionHeader(head, value);
     const hops = fields.filter((_, index) => head.codeAt(index) === headerFieldCodes.hop);
     return { options, hops };
   }

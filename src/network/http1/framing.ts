@@ -1,14 +1,14 @@
 import { headerFieldCodes } from './field-names.ts';
-import type { HeadReader } from './head.ts';
+import type { HttpHeadParser } from './head.ts';
 
 /** The body length that stands for a chunked body. */
 export const chunkedBodyLength = -1;
 /** The length of a response body that ends when the connection closes. */
 export const untilCloseBodyLength = -2;
 
-export const invalidLengthProblem =
+export const invalidContentLengthMessage =
   'Content-Length must be there once, and be a whole number without leading zeros.';
-export const invalidCodingProblem = 'Transfer-Encoding must be there once, and be "chunked".';
+export const invalidTransferEncodingMessage = 'Transfer-Encoding must be there once, and be "chunked".';
 
 /**
  * Parses a Content-Length of decimal digits only. Parsers disagree on `+5`, `0x5`, `5, 5` and an empty value,
@@ -30,7 +30,7 @@ export function parseContentLength(value: string): number | undefined {
  * Whether this Transfer-Encoding is exactly `chunked`. A tab is not allowed: white space is forwarded
  * unchanged, and node:http treats a tab as part of the coding.
  */
-export function isChunked(head: HeadReader, index: number): boolean {
+export function isChunked(head: HttpHeadParser, index: number): boolean {
   return head.valueAt(index).toLowerCase() === 'chunked' && !head.hasTabAt(index);
 }
 
@@ -41,7 +41,7 @@ export const connectionOptionBits = { close: 1, keepAlive: 2, upgrade: 4 } as co
  * Parses one Connection header, and marks the headers that it names as hop-by-hop. Headers with a meaning
  * here, such as Host, cannot be removed that way.
  */
-export function connectionOptions(head: HeadReader, value: string): number {
+export function parseConnectionHeader(head: HttpHeadParser, value: string): number {
   if (value === 'keep-alive') return connectionOptionBits.keepAlive;
   if (value === 'close') return connectionOptionBits.close;
   const options = value.toLowerCase().split(',');

@@ -1,12 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { FieldNames, HeadReader, headerFieldCodes, headIncomplete, limits, refused } from './index.ts';
-import { readInAllSplits } from './testing/splits.ts';
+import {
+  HeaderNameMatcher,
+  HttpHeadParser,
+  headerFieldCodes,
+  httpHeadIncomplete,
+  httpHeadInvalid,
+  limits,
+} from './index.ts';
+import { parseAtEveryChunkBoundary } from './testing/splits.ts';
 
 const line = 'GET / HTTP/1.1\r\nHost: shop\r\n';
 
 describe('headers', () => {
   it('headers are trimmed of surrounding white space and otherwise unchanged', () => {
-    const { messages } = readInAllSplits(
+    const { messages } = parseAtEveryChunkBoundary(
       `${line}A:1\r\nB: \t 2 \t 3 \t \r\nC:\r\nD:  \t\r\nE: \xfc"\x80\r\n` +
         "x-OWN:\t4\r\n!#$%&'*+-.^_`|~9: :5:\r\n\r\n",
     );
@@ -44,20 +51,20 @@ describe('headers', () => {
     refusedFields.push([`X: a${character}b`, /control character/]);
   }
   it.each(refusedFields)('headers are rejected when malformed: %j', (fields, message) => {
-    const { messages, problem } = readInAllSplits(`${line}${fields}\r\n\r\n`);
+    const { messages, problem } = parseAtEveryChunkBoundary(`${line}${fields}\r\n\r\n`);
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status: 400, message: expect.stringMatching(message) });
   });
 
   it('headers must end with CRLF CRLF, not a bare CR or LF', () => {
-    expect(readInAllSplits(`${line}\n`).problem?.status).toBe(400);
-    expect(readInAllSplits(`${line}\r`)).toMatchObject({ messages: [], problem: undefined });
+    expect(parseAtEveryChunkBoundary(`${line}\n`).problem?.status).toBe(400);
+    expect(parseAtEveryChunkBoundary(`${line}\r`)).toMatchObject({ messages: [], problem: undefined });
   });
 });
 
 describe('a head that is too large', () => {
   const small = { headBytesMax: 64, fieldsMax: 2 };
-  const read = (text: string) => readInAllSplits(text, { limits: small });
+  const read = (text: string) => parseAtEveryChunkBoundary(text, { limits: small });
   const padded = (length: number): string => {
     const rest = `${line}X: \r\n\r\n`;
     return rest.replace('X: ', `X: ${'x'.repeat(length - rest.length)}`);
@@ -90,7 +97,7 @@ describe('HeadReader', () => {
   const whole = Buffer.from(`${line}A: 1\r\nConnection: x\r\nB:2\r\nB: 3 \r\n\r\nrest`);
 
   it('returns the header lines verbatim, except those marked as dropped', () => {
-    const head = new HeadReader(new FieldNames(), limits, 'request');
+    const head = new HttpHeadParser(new HeaderNameMatcher(), limits, 'request');
     expect(head.take(whole, 0)).toBe(whole.length - 'rest'.length);
     const dropped = (...codes: number[]): Uint8Array => {
       const marks = new Uint8Array(32);
@@ -118,18 +125,18 @@ describe('HeadReader', () => {
   });
 
   it('does not count a leading empty line as the start of a head', () => {
-    const head = new HeadReader(new FieldNames(), limits, 'request');
-    expect([head.take(Buffer.from('\r\n'), 0), head.hasBegun]).toEqual([headIncomplete, false]);
-    expect([head.take(Buffer.from('G'), 0), head.hasBegun]).toEqual([headIncomplete, true]);
+    const head = new HttpHeadParser(new HeaderNameMatcher(), limits, 'request');
+    expect([head.take(Buffer.from('\r\n'), 0), head.hasBegun]).toEqual([httpHeadIncomplete, false]);
+    expect([head.take(Buffer.from('G'), 0), head.hasBegun]).toEqual([httpHeadIncomplete, true]);
     head.reset();
     expect(head.hasBegun).toBe(false);
   });
 
   it('rejects all input after an error until it is reset', () => {
-    const head = new HeadReader(new FieldNames(), limits, 'request');
-    expect(head.take(Buffer.from('\rx'), 0)).toBe(refused);
-    expect(head.take(Buffer.from('\n'), 0)).toBe(refused);
-    expect(head.take(whole, 0)).toBe(refused);
+    const head = new HttpHeadParser(new HeaderNameMatcher(), limits, 'request');
+    expect(head.take(Buffer.from('\rx'), 0)).toBe(httpHeadInvalid);
+    expect(head.take(Buffer.from('\n'), 0)).toBe(httpHeadInvalid);
+    expect(head.take(whole, 0)).toBe(httpHeadInvalid);
     head.reset();
     expect(head.take(whole, 0)).toBeGreaterThan(0);
   });

@@ -1,22 +1,22 @@
 import {
-  byteClassBits,
   carriageReturn,
-  colon,
+  colonByte,
+  headerValueCharFlag,
+  httpCharFlagsByByte,
+  httpTokenCharFlag,
   lineFeed,
-  space,
-  startLineByteBit,
-  tab,
-  tokenByteBit,
-  valueByteBit,
+  spaceByte,
+  startLineCharFlag,
+  tabByte,
 } from './characters.ts';
-import type { FieldNames } from './field-names.ts';
+import type { HeaderNameMatcher } from './field-names.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
 /** The result of `take` when it needs more bytes. */
-export const headIncomplete = -1;
+export const httpHeadIncomplete = -1;
 /** The result of `take` when the input is invalid. `problem` then says why. */
-export const refused = -2;
+export const httpHeadInvalid = -2;
 
 /** The element that the parser expects next. */
 const phase = {
@@ -40,7 +40,7 @@ const starts = { request: phase.start, response: phase.line, trailer: phase.fiel
  * the bytes arrive, and keeps the head as one string with header offsets. One reader is reused for successive
  * messages.
  */
-export class HeadReader {
+export class HttpHeadParser {
   /** The whole head as Latin-1. It is valid only after `take` has returned the end of the head. */
   text = '';
   /** Length of the first line, without its end. */
@@ -48,7 +48,7 @@ export class HeadReader {
   fieldCount = 0;
   problem: ParseProblem | undefined;
   readonly #limits: Http1Limits;
-  readonly #names: FieldNames;
+  readonly #names: HeaderNameMatcher;
   /** `stride` numbers per header: the start and end of its name and of its value, and the name's code. */
   readonly #offsets: Int32Array;
   readonly #start: number;
@@ -58,12 +58,12 @@ export class HeadReader {
   #size = 0;
   #emptyLines = 0;
 
-  constructor(names: FieldNames, limits: Http1Limits, kind: keyof typeof starts) {
+  constructor(names: HeaderNameMatcher, limits: Http1Limits, kind: keyof typeof starts) {
     this.#names = names;
     this.#limits = limits;
     this.#offsets = new Int32Array((limits.fieldsMax + 1) * stride);
     this.#start = starts[kind];
-    this.#lineClass = kind === 'response' ? valueByteBit : startLineByteBit;
+    this.#lineClass = kind === 'response' ? headerValueCharFlag : startLineCharFlag;
     this.#phase = this.#start;
   }
 
@@ -83,21 +83,21 @@ export class HeadReader {
   }
 
   /**
-   * Parses `bytes` starting at `from`. Returns the offset of the head's end, `headIncomplete` or `refused`.
+   * Parses `bytes` starting at `from`. Returns the offset of the head's end, `httpHeadIncomplete` or `refused`.
    */
   take(bytes: Buffer, from: number): number {
-    if (this.problem !== undefined) return refused;
+    if (this.problem !== undefined) return httpHeadInvalid;
     const start = this.#phase <= phase.emptyLine ? this.#skipEmptyLines(bytes, from) : from;
-    if (start < 0 || start === bytes.length) return start < 0 ? start : headIncomplete;
+    if (start < 0 || start === bytes.length) return start < 0 ? start : httpHeadIncomplete;
     // Bytes beyond the limit are never examined, so that the error does not depend on how input is split.
     const limitAt = start + this.#limits.headBytesMax - this.#size;
     const end = this.#scan(bytes, start, limitAt < bytes.length ? limitAt : bytes.length);
-    if (end === refused) return refused;
-    const stop = end === headIncomplete ? Math.min(limitAt, bytes.length) : end;
+    if (end === httpHeadInvalid) return httpHeadInvalid;
+    const stop = end === httpHeadIncomplete ? Math.min(limitAt, bytes.length) : end;
     const text = bytes.toString('latin1', start, stop);
     this.text = this.text === '' ? text : this.text + text;
     this.#size += stop - start;
-    if (end !== headIncomplete) this.#recognise();
+    if (end !== httpHeadIncomplete) this.#recognise();
     else if (stop === limitAt) return this.#refuse(this.#tooLarge());
     return end;
   }
@@ -214,9 +214,9 @@ export class HeadReader {
         }
       }
       if (next === phase.name) {
-        at = skip(bytes, at, stop, tokenByteBit);
+        at = skip(bytes, at, stop, httpTokenCharFlag);
         if (at === stop) break;
-        if (bytes[at] !== colon) return this.#refuse(badName(bytes[at] as number, false));
+        if (bytes[at] !== colonByte) return this.#refuse(badName(bytes[at] as number, false));
         places[place + 1] = at + shift;
         next = phase.space;
         if (++at === stop) break;
@@ -230,7 +230,7 @@ export class HeadReader {
       }
       if (next === phase.value) {
         const start = at;
-        at = skip(bytes, at, stop, valueByteBit);
+        at = skip(bytes, at, stop, headerValueCharFlag);
         let last = at;
         while (last > start && isSpace(bytes[last - 1])) last--;
         if (last > start) places[place + 3] = last + shift;
@@ -248,12 +248,12 @@ export class HeadReader {
     }
     this.fieldCount = place / stride;
     this.#phase = next;
-    return headIncomplete;
+    return httpHeadIncomplete;
   }
 
-  #refuse(problem: ParseProblem): typeof refused {
+  #refuse(problem: ParseProblem): typeof httpHeadInvalid {
     this.problem = problem;
-    return refused;
+    return httpHeadInvalid;
   }
 
   #tooLarge(): ParseProblem {
@@ -270,14 +270,15 @@ export class HeadReader {
 
 const stride = 5;
 
-const isTokenByte = (byte: number): boolean => ((byteClassBits[byte] as number) & tokenByteBit) !== 0;
+const isTokenByte = (byte: number): boolean =>
+  ((httpCharFlagsByByte[byte] as number) & httpTokenCharFlag) !== 0;
 
-const isSpace = (byte: number | undefined): boolean => byte === space || byte === tab;
+const isSpace = (byte: number | undefined): boolean => byte === spaceByte || byte === tabByte;
 
 /** Returns the offset of the first byte that is not in the class. */
 function skip(bytes: Buffer, from: number, stop: number, wanted: number): number {
   let at = from;
-  while (at < stop && ((byteClassBits[bytes[at] as number] as number) & wanted) !== 0) at++;
+  while (at < stop && ((httpCharFlagsByByte[bytes[at] as number] as number) & wanted) !== 0) at++;
   return at;
 }
 
@@ -290,9 +291,10 @@ function badLine(byte: number): ParseProblem {
 }
 
 function badName(byte: number, isFirst: boolean): ParseProblem {
-  if (isFirst && (byte === space || byte === tab)) return badRequestProblem('A header is folded.');
+  if (isFirst && (byte === spaceByte || byte === tabByte)) return badRequestProblem('A header is folded.');
   if (byte === lineFeed || byte === carriageReturn) return badRequestProblem('A header line has no colon.');
-  if (byte === space || byte === tab) return badRequestProblem('A header has a space before its colon.');
+  if (byte === spaceByte || byte === tabByte)
+    return badRequestProblem('A header has a space before its colon.');
   return badRequestProblem('A header has a name that is not valid.');
 }
 

@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { duplexPair } from 'node:stream';
 import { expect, it } from 'vitest';
 import { Prng } from '../../foundation/std/index.ts';
-import { parseResultOf } from './testing/messages.ts';
-import { mutatedMessages } from './testing/mutated.ts';
+import { parseHttpChunks } from './testing/messages.ts';
+import { fuzzedHttpMessages } from './testing/mutated.ts';
 
 interface Seen {
   readonly method: string | undefined;
@@ -40,8 +40,8 @@ async function seenByNode(text: string): Promise<Seen[]> {
 it('node:http parses accepted requests identically or rejects them', async () => {
   let compared = 0;
   for (let seed = 1; seed <= 400; seed++) {
-    const text = mutatedMessages(new Prng(seed), 'requests');
-    const { messages, isBetween } = parseResultOf([Buffer.from(text, 'latin1')]);
+    const text = fuzzedHttpMessages(new Prng(seed), 'requests');
+    const { messages, isBetween } = parseHttpChunks([Buffer.from(text, 'latin1')]);
     if (!isBetween) continue;
     const ours = messages.map(({ about, body }) => ({ method: about.method, target: about.target, body }));
     const theirs = await seenByNode(text);

@@ -1,5 +1,5 @@
 import { isAuthority } from '../../foundation/std/index.ts';
-import { byteClassBits, space, tokenByteBit } from './characters.ts';
+import { httpCharFlagsByByte, httpTokenCharFlag, spaceByte } from './characters.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
 const hash = 0x23;
@@ -11,12 +11,13 @@ const dot = 0x2e;
  */
 export function methodLengthOf(text: string, targetEnd: number): number {
   let at = 0;
-  while (at < targetEnd && ((byteClassBits[text.charCodeAt(at)] as number) & tokenByteBit) !== 0) at++;
+  while (at < targetEnd && ((httpCharFlagsByByte[text.charCodeAt(at)] as number) & httpTokenCharFlag) !== 0)
+    at++;
   const length = at;
-  if (at + 1 >= targetEnd || text.charCodeAt(at) !== space) return 0;
+  if (at + 1 >= targetEnd || text.charCodeAt(at) !== spaceByte) return 0;
   for (at++; at < targetEnd; at++) {
     const code = text.charCodeAt(at);
-    if (code === space || code === hash) return 0;
+    if (code === spaceByte || code === hash) return 0;
   }
   const isVersion =
     text.startsWith(' HTTP/', targetEnd) &&

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { chunkedBodyLength } from './index.ts';
-import { readInAllSplits } from './testing/splits.ts';
+import { parseAtEveryChunkBoundary } from './testing/splits.ts';
 
 const head = (...lines: string[]): string => `${lines.join('\r\n')}\r\n\r\n`;
 const get = (...fields: string[]): string => head('GET /a?b=c HTTP/1.1', 'Host: shop', ...fields);
 
 /** Returns the parsed properties of the only request in the text, which must be complete. */
 function about(text: string): Readonly<Record<string, unknown>> {
-  const { messages, problem, isBetween } = readInAllSplits(text);
+  const { messages, problem, isBetween } = parseAtEveryChunkBoundary(text);
   expect({ problem, isBetween, count: messages.length }).toEqual({
     problem: undefined,
     isBetween: true,
@@ -34,7 +34,7 @@ describe('a request', () => {
     const post = head('POST /b HTTP/1.1', 'Host: shop', 'Content-Length: 5');
     const chunks = head('PUT /c HTTP/1.1', 'Host: shop', 'Transfer-Encoding: Chunked');
     const text = `${get()}${post}GET /${chunks}3\r\nabc\r\n0\r\nX-Sum: 1\r\n\r\n\r\n${get()}`;
-    const { messages, isBetween } = readInAllSplits(text);
+    const { messages, isBetween } = parseAtEveryChunkBoundary(text);
     expect(isBetween).toBe(true);
     expect(messages.map(({ about, body }) => [about.target, about.bodyLength, body])).toEqual([
       ['/a?b=c', 0, ''],
@@ -92,7 +92,7 @@ describe('a request', () => {
 
   it('a request may be preceded by at most two empty lines', () => {
     expect(about(`\r\n\r\n${get()}`)).toMatchObject({ target: '/a?b=c' });
-    expect(readInAllSplits(`\r\n\r\n\r\n${get()}`).problem?.message).toMatch(/empty lines/);
+    expect(parseAtEveryChunkBoundary(`\r\n\r\n\r\n${get()}`).problem?.message).toMatch(/empty lines/);
   });
 });
 
@@ -130,7 +130,7 @@ describe('a request is refused', () => {
     ['CONNECT shop/a HTTP/1.1', /no host and port/],
   ];
   it.each(refusedLines)('rejects a request for the request line %j', (line, message, status = 400) => {
-    const { messages, problem } = readInAllSplits(head(line, 'Host: shop'));
+    const { messages, problem } = parseAtEveryChunkBoundary(head(line, 'Host: shop'));
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status, message: expect.stringMatching(message) });
   });
@@ -143,7 +143,7 @@ describe('a request is refused', () => {
       /not a host name/,
     ]),
   ] as [string[], RegExp][])('rejects a request for the Host headers %j', (fields, message) => {
-    const { messages, problem } = readInAllSplits(head('GET / HTTP/1.1', ...fields));
+    const { messages, problem } = parseAtEveryChunkBoundary(head('GET / HTTP/1.1', ...fields));
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status: 400, message: expect.stringMatching(message) });
   });
@@ -179,12 +179,12 @@ describe('a request is refused', () => {
     ...[...codings, ...odd].map((value) => [`Transfer-Encoding: ${value}`]),
   ])('rejects a request for the invalid framing headers %j', (...fields) => {
     const text = head('POST / HTTP/1.1', 'Host: shop', ...fields);
-    const { messages, problem } = readInAllSplits(`${text}hello`);
+    const { messages, problem } = parseAtEveryChunkBoundary(`${text}hello`);
     expect([messages, problem?.status]).toEqual([[], 400]);
   });
 
   it('rejects a request for chunked encoding in HTTP/1.0', () => {
-    const { problem } = readInAllSplits(head('POST / HTTP/1.0', 'Transfer-Encoding: chunked'));
+    const { problem } = parseAtEveryChunkBoundary(head('POST / HTTP/1.0', 'Transfer-Encoding: chunked'));
     expect(problem).toEqual({ status: 400, message: 'HTTP/1.0 knows no Transfer-Encoding.' });
   });
 });

@@ -1,16 +1,16 @@
 import { isAuthority } from '../../foundation/std/index.ts';
-import { type FieldNames, headerFieldCodes } from './field-names.ts';
+import { type HeaderNameMatcher, headerFieldCodes } from './field-names.ts';
 import {
   chunkedBodyLength,
   connectionOptionBits,
-  connectionOptions,
-  invalidCodingProblem,
-  invalidLengthProblem,
+  invalidContentLengthMessage,
+  invalidTransferEncodingMessage,
   isChunked,
   isPersistentConnection,
+  parseConnectionHeader,
   parseContentLength,
 } from './framing.ts';
-import { HeadReader, headIncomplete, refused } from './head.ts';
+import { HttpHeadParser, httpHeadIncomplete, httpHeadInvalid } from './head.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 import { methodLengthOf, readNonOriginTarget } from './request-line.ts';
@@ -19,7 +19,7 @@ import { methodLengthOf, readNonOriginTarget } from './request-line.ts';
  * Parses the successive request heads of a connection, and determines where each body ends (RFC 9112, 6.3).
  */
 export class RequestReader {
-  readonly head: HeadReader;
+  readonly head: HttpHeadParser;
   method = '';
   /** The target in origin form (converted from absolute form), `*`, or the authority of a CONNECT. */
   target = '';
@@ -36,17 +36,19 @@ export class RequestReader {
   expectsContinue = false;
   problem: ParseProblem | undefined;
 
-  constructor(names: FieldNames, limits: Http1Limits) {
-    this.head = new HeadReader(names, limits, 'request');
+  constructor(names: HeaderNameMatcher, limits: Http1Limits) {
+    this.head = new HttpHeadParser(names, limits, 'request');
   }
 
-  /** Like `HeadReader.take`. Once a head is complete, this reader's fields describe that request. */
+  /** Like `HttpHeadParser.take`. Once a head is complete, this reader's fields describe that request. */
   take(bytes: Buffer, from: number): number {
     const end = this.head.take(bytes, from);
-    if (end === headIncomplete) return headIncomplete;
+    if (end === httpHeadIncomplete) return httpHeadIncomplete;
     this.problem =
-      end === refused ? this.head.problem : (this.#readLine() ?? this.#readFields() ?? this.#readTarget());
-    return this.problem === undefined ? end : refused;
+      end === httpHeadInvalid
+        ? this.head.problem
+        : (this.#readLine() ?? this.#readFields() ?? this.#readTarget());
+    return this.problem === undefined ? end : httpHeadInvalid;
   }
 
   /** Resets the reader for the next request. */
@@ -93,16 +95,17 @@ export class RequestReader {
           this.host = value;
           break;
         case headerFieldCodes.contentLength:
-          if (length !== undefined) return badRequestProblem(invalidLengthProblem);
+          if (length !== undefined) return badRequestProblem(invalidContentLengthMessage);
           length = parseContentLength(value);
-          if (length === undefined) return badRequestProblem(invalidLengthProblem);
+          if (length === undefined) return badRequestProblem(invalidContentLengthMessage);
           break;
         case headerFieldCodes.transferEncoding:
-          if (hasCoding || !isChunked(head, index)) return badRequestProblem(invalidCodingProblem);
+          if (hasCoding || !isChunked(head, index))
+            return badRequestProblem(invalidTransferEncodingMessage);
           hasCoding = true;
           break;
         case headerFieldCodes.connection:
-          options |= connectionOptions(head, value);
+          options |= parseConnectionHeader(head, value);
           break;
         case headerFieldCodes.upgrade:
           upgrade = value.toLowerCase();

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { chunkedBodyLength, untilCloseBodyLength } from './index.ts';
 import type { ParseResult } from './testing/messages.ts';
-import { readInAllSplits } from './testing/splits.ts';
+import { parseAtEveryChunkBoundary } from './testing/splits.ts';
 
 const read = (method: string, ...lines: string[]): ParseResult =>
-  readInAllSplits(`${lines.join('\r\n')}\r\n\r\n`, { answersTo: [method] });
+  parseAtEveryChunkBoundary(`${lines.join('\r\n')}\r\n\r\n`, { answersTo: [method] });
 
 const about = (method: string, ...lines: string[]) => read(method, ...lines).messages[0]?.about;
 
@@ -57,7 +57,7 @@ describe('a response', () => {
       `HTTP/1.1 404 Not Found\r\n${length}\r\n\r\nhello`,
       'HTTP/1.1 200 OK\r\n\r\nall the rest\r\n\r\n',
     ].join('');
-    const { messages, isBetween } = readInAllSplits(text, { answersTo: ['GET'] });
+    const { messages, isBetween } = parseAtEveryChunkBoundary(text, { answersTo: ['GET'] });
     expect(messages.map(({ body }) => body)).toEqual(['', 'ab', 'hello', 'all the rest\r\n\r\n']);
     expect(isBetween).toBe(false);
   });

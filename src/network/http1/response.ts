@@ -1,15 +1,15 @@
-import { type FieldNames, headerFieldCodes } from './field-names.ts';
+import { type HeaderNameMatcher, headerFieldCodes } from './field-names.ts';
 import {
   chunkedBodyLength,
-  connectionOptions,
-  invalidCodingProblem,
-  invalidLengthProblem,
+  invalidContentLengthMessage,
+  invalidTransferEncodingMessage,
   isChunked,
   isPersistentConnection,
+  parseConnectionHeader,
   parseContentLength,
   untilCloseBodyLength,
 } from './framing.ts';
-import { HeadReader, headIncomplete, refused } from './head.ts';
+import { HttpHeadParser, httpHeadIncomplete, httpHeadInvalid } from './head.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
@@ -20,7 +20,7 @@ const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
  * 6.3).
  */
 export class ResponseReader {
-  readonly head: HeadReader;
+  readonly head: HttpHeadParser;
   status = 0;
   /** The body length in bytes, `chunkedBodyLength` or `untilCloseBodyLength`. */
   bodyLength = 0;
@@ -28,16 +28,16 @@ export class ResponseReader {
   isKeptAlive = true;
   problem: ParseProblem | undefined;
 
-  constructor(names: FieldNames, limits: Http1Limits) {
-    this.head = new HeadReader(names, limits, 'response');
+  constructor(names: HeaderNameMatcher, limits: Http1Limits) {
+    this.head = new HttpHeadParser(names, limits, 'response');
   }
 
-  /** As `HeadReader.take`. `method` is that of the request. */
+  /** As `HttpHeadParser.take`. `method` is that of the request. */
   take(bytes: Buffer, from: number, method: string): number {
     const end = this.head.take(bytes, from);
-    if (end === headIncomplete) return headIncomplete;
-    this.problem = end === refused ? this.head.problem : this.#read(method);
-    return this.problem === undefined ? end : refused;
+    if (end === httpHeadIncomplete) return httpHeadIncomplete;
+    this.problem = end === httpHeadInvalid ? this.head.problem : this.#read(method);
+    return this.problem === undefined ? end : httpHeadInvalid;
   }
 
   /** Resets the reader for the next response. */
@@ -60,18 +60,19 @@ export class ResponseReader {
       if (code < headerFieldCodes.contentLength || code > headerFieldCodes.connection) continue;
       const value = head.valueAt(index);
       if (code === headerFieldCodes.contentLength) {
-        if (length !== undefined) return badRequestProblem(invalidLengthProblem);
+        if (length !== undefined) return badRequestProblem(invalidContentLengthMessage);
         length = parseContentLength(value);
-        if (length === undefined) return badRequestProblem(invalidLengthProblem);
+        if (length === undefined) return badRequestProblem(invalidContentLengthMessage);
       } else if (code === headerFieldCodes.transferEncoding) {
-        if (hasCoding || !isChunked(head, index)) return badRequestProblem(invalidCodingProblem);
+        if (hasCoding || !isChunked(head, index)) return badRequestProblem(invalidTransferEncodingMessage);
         hasCoding = true;
       } else {
-        options |= connectionOptions(head, value);
+        options |= parseConnectionHeader(head, value);
       }
     }
 
-    if (hasCoding && (length !== undefined || isHttp10)) return badRequestProblem(invalidCodingProblem);
+    if (hasCoding && (length !== undefined || isHttp10))
+      return badRequestProblem(invalidTransferEncodingMessage);
     const isNeverWithBody = this.status < 200 || this.status === 204;
     const isBodiless = isNeverWithBody || method === 'HEAD' || this.status === 304;
     this.bodyLength = isBodiless ? 0 : hasCoding ? chunkedBodyLength : (length ?? untilCloseBodyLength);

@@ -8,7 +8,7 @@ export interface SigningKeyAge {
  * Orders the published keys with the signing key first. That is the newest one that verifiers have had time
  * to fetch, or else the oldest.
  */
-export function signingKeyFirst<Key extends SigningKeyAge>(
+export function sortKeysSigningKeyFirst<Key extends SigningKeyAge>(
   keys: readonly Key[],
   nowMs: number,
 ): readonly Key[] {
@@ -35,5 +35,5 @@ export function keyRetentionCutoffMs(
   nowMs: number,
   tokenLifetimeMs: number,
 ): number {
-  return signingKeyFirst(keys, nowMs - 2 * tokenLifetimeMs)[0]?.createdAtMs ?? nowMs;
+  return sortKeysSigningKeyFirst(keys, nowMs - 2 * tokenLifetimeMs)[0]?.createdAtMs ?? nowMs;
 }

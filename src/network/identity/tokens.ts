@@ -7,7 +7,7 @@ import { type SigningKeyDatabase, SigningKeys } from './signing-keys.ts';
 import { TokenVerifier } from './verifier.ts';
 
 /** The parts of a service's context that an issuer needs. */
-export interface TokensContext {
+export interface TokenIssuerContext {
   readonly name: string;
   readonly host: { readonly clock: Clock };
   readonly log: { warn(fields: Readonly<Record<string, unknown>>): void };
@@ -36,7 +36,7 @@ export class Tokens {
   readonly #terms: { readonly audience: string; readonly lifetimeMs: number };
   #timer: Timer | undefined;
 
-  static async open(context: TokensContext, options: TokensOptions = {}): Promise<Tokens> {
+  static async open(context: TokenIssuerContext, options: TokensOptions = {}): Promise<Tokens> {
     const { name: issuer, database, host } = context;
     const { lifetimeMs = limits.tokenLifetimeMs, audience = 'gateway' } = options;
     if (!(lifetimeMs > 0 && Number.isFinite(lifetimeMs))) {
@@ -55,7 +55,7 @@ export class Tokens {
   }
 
   private constructor(
-    context: TokensContext,
+    context: TokenIssuerContext,
     keys: SigningKeys,
     terms: { audience: string; lifetimeMs: number },
   ) {
@@ -100,7 +100,7 @@ export class Tokens {
     this.#timer = undefined;
   }
 
-  #reloadLater(context: TokensContext): void {
+  #reloadLater(context: TokenIssuerContext): void {
     this.#timer = context.host.clock.setTimer(limits.keysReloadMs, async () => {
       await this.#keys
         .refresh()

@@ -4,7 +4,7 @@ import { Prng } from '../../foundation/std/index.ts';
 import type { LinkStream } from './index.ts';
 import { utf8Bytes } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, linkedProcesses, type TestProcessOptions } from './testing/stage.ts';
+import { type LinkFixture, startLinkedTestProcesses, type TestProcessOptions } from './testing/stage.ts';
 import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 import { frameType } from './wire.ts';
 
@@ -17,7 +17,7 @@ async function besieged(
   name: string,
   choices: TestProcessOptions = {},
 ): Promise<{ log: string[]; rogue: MisbehavingPeer; goesOn: () => Promise<void> }> {
-  const [a, b] = await linkedProcesses(stage, { ...open, ...choices }, open);
+  const [a, b] = await startLinkedTestProcesses(stage, { ...open, ...choices }, open);
   const rogue = new MisbehavingPeer(stage.place(2).host, a, name);
   await stage.until(() => rogue.settled && a.log.length === 2, 'it is a peer');
   let asked = 0;

@@ -5,7 +5,7 @@ import { FrameChannel, type LinkHost } from './channel.ts';
 import { type HandshakeOptions, LinkHandshake } from './core/handshake.ts';
 import { type HelloMessage, nonceBytes } from './hello.ts';
 import type { LinkLimits } from './limits.ts';
-import { PendingConnection, type PendingConnectionOwner } from './pending-connection.ts';
+import { type HandshakeResultListener, PendingConnection } from './pending-connection.ts';
 import { linkVersionMax, linkVersionMin } from './wire.ts';
 
 export interface HandshakeTableOptions {
@@ -17,7 +17,7 @@ export interface HandshakeTableOptions {
   readonly mac: HandshakeOptions['mac'];
   readonly versions: { readonly min: number; readonly max: number } | undefined;
   readonly seen: (address: string, session: string) => number;
-  readonly owner: PendingConnectionOwner;
+  readonly owner: HandshakeResultListener;
   /** Called before input from a connection is processed. */
   readonly onInput: () => void;
   /** Called when the last channel has closed. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LinkListener, RequestOutcome } from './index.ts';
 import { utf8Bytes, utf8Text } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, linkedProcesses, startProcesses } from './testing/stage.ts';
+import { type LinkFixture, startLinkedTestProcesses, startProcesses } from './testing/stage.ts';
 import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 
 const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
@@ -11,7 +11,7 @@ const bound = { limits: { queueBytesMax: 1000 } };
 describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => {
   it('messages are delivered in order in both directions', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     for (let index = 0; index < 1000; index++) {
       expect(a.link(b)?.send(7, utf8Bytes(`a${index}`))).toBe(true);
       expect(b.link(a)?.send(65_535, utf8Bytes(`b${index}`))).toBe(true);
@@ -26,7 +26,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
   it('messages may have any size from 0 to 4 MiB', async () => {
     const stage = make();
     const lengths: number[] = [];
-    const [a, b] = await linkedProcesses(
+    const [a, b] = await startLinkedTestProcesses(
       stage,
       {},
       { listener: { message: (_, __, { length }) => lengths.push(length) } },
@@ -45,7 +45,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
   it('messages are rejected while the send queue is full, and accepted once it drains', async () => {
     const stage = make();
     const drained: number[] = [];
-    const [a, b] = await linkedProcesses(stage, {
+    const [a, b] = await startLinkedTestProcesses(stage, {
       ...bound,
       listener: { drained: (link) => drained.push(link.queuedBytes) },
     });
@@ -87,7 +87,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
     const stage = make();
     const heard: unknown[] = [];
     const message: LinkListener['message'] = (_, kind, __, trace) => heard.push([kind, trace]);
-    const [a, b] = await linkedProcesses(stage, {}, { ...older, listener: { message } });
+    const [a, b] = await startLinkedTestProcesses(stage, {}, { ...older, listener: { message } });
     for (const [kind, trace] of [undefined, traceparent, undefined].entries()) {
       expect(a.link(b)?.send(kind, utf8Bytes('x'), trace)).toBe(true);
     }
@@ -102,7 +102,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
 
   it('messages are written immediately by flush', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const link = a.connect(b);
     link.send(1, utf8Bytes('x'));
     expect(link.queuedBytes).toBe(13);
@@ -117,7 +117,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
   it('requests end in a response, a refusal or a timeout', async () => {
     const stage = make();
     const outcomes: Record<string, RequestOutcome> = {};
-    const [a, b] = await linkedProcesses(
+    const [a, b] = await startLinkedTestProcesses(
       stage,
       {},
       {
@@ -154,7 +154,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
     const stage = make();
     const outcomes: string[] = [];
     const request = (): undefined => undefined;
-    const [a, b] = await linkedProcesses(
+    const [a, b] = await startLinkedTestProcesses(
       stage,
       { limits: { requestsMax: 3 } },
       { limits: { requestsServedMax: 2 }, listener: { request } },
@@ -174,7 +174,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
     const held: (() => void)[] = [];
     const request: LinkListener['request'] = (_link, _kind, payload, reply) =>
       void held.push(() => reply.answer(payload.subarray(0, 1)));
-    const [a, b] = await linkedProcesses(stage, { limits }, { limits, listener: { request } });
+    const [a, b] = await startLinkedTestProcesses(stage, { limits }, { limits, listener: { request } });
     const outcomes: string[] = [];
     for (let index = 0; index < 16; index++) {
       const done = ({ kind }: RequestOutcome): void => void outcomes.push(kind);
@@ -198,7 +198,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
     const stage = make();
     const limits = { requestsServedBytesMax: 1_000, closeMs: 600_000 };
     const request = (): undefined => undefined;
-    const [a, b] = await linkedProcesses(stage, { limits }, { limits, listener: { request } });
+    const [a, b] = await startLinkedTestProcesses(stage, { limits }, { limits, listener: { request } });
     for (let count = 0; count < 10; count++) {
       a.connect(b).request(1, new Uint8Array(200_000), 60_000, () => {});
     }
@@ -216,7 +216,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
   it('requests fail with down when issued from a callback while the link goes down', async () => {
     const stage = make();
     const outcomes: string[] = [];
-    const [a, b] = await linkedProcesses(stage, {}, { listener: { request: () => {} } });
+    const [a, b] = await startLinkedTestProcesses(stage, {}, { listener: { request: () => {} } });
     const link = a.connect(b);
     link.request(1, utf8Bytes(''), 5000, () => {
       expect([
@@ -235,7 +235,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
   it('requests report whether they may have been delivered when the link goes down', async () => {
     const stage = make();
     const outcomes: RequestOutcome[] = [];
-    const [a, b] = await linkedProcesses(stage, {}, { listener: { request: () => {} } });
+    const [a, b] = await startLinkedTestProcesses(stage, {}, { listener: { request: () => {} } });
     const link = a.connect(b);
     const ask = (): void => link.request(1, utf8Bytes(''), 5000, (outcome) => outcomes.push(outcome));
     ask();
@@ -254,7 +254,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
 describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
   it('closing sends queued messages before the link closes', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const link = a.connect(b);
     link.send(1, new Uint8Array(3 * 1024 * 1024).fill(65));
     link.send(2, utf8Bytes('last'));
@@ -274,7 +274,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 
   it('reports the old link down before a new one comes up', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const link = a.connect(b);
     link.close();
     link.close();
@@ -291,7 +291,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 
   it('calls back once all links are closed, and does not reconnect', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     let done = 0;
     a.links.close(() => done++);
     expect(done).toBe(0);
@@ -308,7 +308,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture) => {
   it('reconnects to a peer that has restarted', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const port = Number(b.address.split(':')[1]);
     b.close();
     await stage.until(() => a.log.includes('down closed'), 'it is down');
@@ -336,7 +336,7 @@ describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture)
 
   it('reconnecting is not attempted by the side that only accepted the link', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     a.link(b)?.close();
     await stage.until(() => b.log.includes('down closed'), 'it is down');
     await stage.pass(600);

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { type Observe, unreachable } from '../../foundation/std/index.ts';
 import type { FrameChannel } from './channel.ts';
-import type { ConnectionChoice } from './core/contest.ts';
+import type { ChosenConnectionId } from './core/contest.ts';
 import { Dialler, type DiallerEffect, type DiallerEvent } from './core/dialler.ts';
 import type { HandshakeRefusal, PeerIdentity } from './core/handshake-events.ts';
 import type { LinkEvent } from './events.ts';
@@ -42,7 +42,7 @@ const replaced: DownReason = { kind: 'replaced', message: 'A newer connection to
 export class PeerLink implements Link {
   readonly address: string;
   /** The peer's last choice of connection, if the peer is the side that chooses (see core/contest.ts). */
-  seen: ConnectionChoice | undefined;
+  seen: ChosenConnectionId | undefined;
   readonly #options: PeerLinkOptions;
   readonly #dialler: Dialler;
   #session: LinkSession | undefined;
@@ -80,7 +80,7 @@ export class PeerLink implements Link {
   }
 
   /** The current choice of connection, if this side is the one that chooses. */
-  get present(): ConnectionChoice | undefined {
+  get present(): ChosenConnectionId | undefined {
     return this.#peer;
   }
 

@@ -13,7 +13,7 @@ import type { DownReason } from './link.ts';
 import { pauseTolerantTimer } from './patient-timer.ts';
 
 /** Receives the result of a handshake. */
-export interface PendingConnectionOwner {
+export interface HandshakeResultListener {
   /**
    * Decides whether a connection becomes the link, when this side is the one that decides (the arbiter, which
    * has the smaller address). Returns the connection's number, or a refusal.
@@ -28,7 +28,7 @@ export interface PendingConnectionOwner {
 
 export interface PendingConnectionOptions {
   readonly handshake: LinkHandshake;
-  readonly owner: PendingConnectionOwner;
+  readonly owner: HandshakeResultListener;
   /** The dialled address, or undefined for an accepted connection. */
   readonly expected: string | undefined;
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 /** Why a connection is refused. The codes are part of the wire format and are never reused. */
-export const refusalCode = {
+export const connectionRefusalCodes = {
   'not-a-link': 1,
   malformed: 2,
   version: 3,
@@ -13,12 +13,14 @@ export const refusalCode = {
   timeout: 11,
 } as const;
 
-export type RefusalReason = keyof typeof refusalCode;
+export type RefusalReason = keyof typeof connectionRefusalCodes;
 
-const byCode = new Map(Object.entries(refusalCode).map(([reason, code]) => [code as number, reason]));
+const byCode = new Map(
+  Object.entries(connectionRefusalCodes).map(([reason, code]) => [code as number, reason]),
+);
 
 /** The reason a peer's code stands for; one that a later version has added counts as malformed. */
-export function refusalReason(code: number): RefusalReason {
+export function connectionRefusalReasonOf(code: number): RefusalReason {
   return (byCode.get(code) ?? 'malformed') as RefusalReason;
 }
 

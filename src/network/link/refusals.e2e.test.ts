@@ -3,7 +3,7 @@ import type { Connection, ConnectionHandlers } from '../../foundation/host/index
 import { encodeHello, nonceBytes } from './hello.ts';
 import { utf8Bytes, utf8Text } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, linkedProcesses, startProcesses } from './testing/stage.ts';
+import { type LinkFixture, startLinkedTestProcesses, startProcesses } from './testing/stage.ts';
 import { linkFixtures } from './testing/stages.ts';
 import { RawPeer } from './testing/stranger.ts';
 import { frameType, magic } from './wire.ts';
@@ -113,7 +113,9 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake beyond handshakesMax is refused, without affecting open links', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage, { limits: { handshakesMax: 3, handshakeMs: 300 } });
+    const [a, b] = await startLinkedTestProcesses(stage, {
+      limits: { handshakesMax: 3, handshakeMs: 300 },
+    });
     const strangers = Array.from({ length: 5 }, () => new RawPeer(stage.place(2).host, a));
     await stage.until(() => strangers.filter(({ closed }) => closed).length >= 2, 'two are turned away');
     expect(a.refusals()).toEqual(['busy here', 'busy here']);
@@ -199,7 +201,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake works on a shared port after protocol sniffing', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage, {}, { shared: true });
+    const [a, b] = await startLinkedTestProcesses(stage, {}, { shared: true });
     a.link(b)?.send(1, utf8Bytes('hello'));
     b.link(a)?.send(1, utf8Bytes('hello'));
     await stage.until(() => a.log.length === 2 && b.log.length === 2, 'messages come');

@@ -11,7 +11,7 @@ import { pauseTolerantTimer } from './patient-timer.ts';
 import { decodeReasonText, encodeReasonText } from './reason.ts';
 import { ServedLinkRequest } from './served-request.ts';
 import { StreamMultiplexer } from './streams.ts';
-import { frameType, traceparentBytes, versionWithTraces } from './wire.ts';
+import { firstLinkVersionWithTracing, frameType, traceparentBytes } from './wire.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
 
@@ -69,7 +69,7 @@ export class LinkSession implements FrameChannelListener {
       this.#owesDrained = true;
       return false;
     }
-    if (traceparent !== undefined && this.#options.peer.version >= versionWithTraces) {
+    if (traceparent !== undefined && this.#options.peer.version >= firstLinkVersionWithTracing) {
       assert(traceparent.length === traceparentBytes, 'a traceparent is one of version 00');
       this.#put(frameType.trace, 0, 0, Buffer.from(traceparent, 'latin1'));
     }

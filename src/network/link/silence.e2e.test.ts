@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { calm, createSimulation, type Simulation } from '../../verification/simulator/index.ts';
 import { TestProcess, utf8Bytes } from './testing/process.ts';
-import { type LinkFixture, linkedProcesses } from './testing/stage.ts';
+import { type LinkFixture, startLinkedTestProcesses } from './testing/stage.ts';
 import { linkFixtures } from './testing/stages.ts';
 
 describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixture) => {
@@ -11,7 +11,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
   ] as const) {
     it(`faults hold back traffic with a peer that was ${side}, and deliver it once healed`, async () => {
       const stage = make();
-      const [a, b] = await linkedProcesses(stage);
+      const [a, b] = await startLinkedTestProcesses(stage);
       const [here, there] = dialled ? [a, b] : [b, a];
       const id = here.host.faults.inject({ kind: 'network', peer: there.address, drop: true });
       here.link(there)?.send(1, utf8Bytes('out'));
@@ -35,7 +35,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
     it(`faults take down the link to a peer that was ${side} after deadMs, until healed`, async () => {
       const stage = make();
       const limits = { deadMs: 900, connectMs: 200, handshakeMs: 200 };
-      const [a, b] = await linkedProcesses(stage, { limits }, { limits });
+      const [a, b] = await startLinkedTestProcesses(stage, { limits }, { limits });
       const [here, there] = dialled ? [a, b] : [b, a];
       const id = here.host.faults.inject({ kind: 'network', peer: there.address, drop: true });
       await stage.until(() => !here.isUp(there) && !there.isUp(here), 'it is down');
@@ -50,7 +50,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
 
   it('faults delay traffic in both directions and preserve its order', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     b.host.faults.inject({ kind: 'network', peer: a.address, delayMs: 30 });
     const startMs = a.host.clock.nowMs();
     for (const text of ['1', '2', '3']) {
@@ -70,7 +70,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
 
   it('faults pause a process, which its peer sees as silent until it resumes', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const id = b.host.faults.inject({ kind: 'pause' });
     await stage.until(() => a.log.includes('silent'), 'it is silent');
     b.host.faults.heal(id);

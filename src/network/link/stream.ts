@@ -3,38 +3,38 @@ import type { StreamFlowControl } from './core/flow.ts';
 import type { Link, LinkStream, StreamHandlers } from './link.ts';
 
 /** What a stream needs from the multiplexer of its connection. */
-export interface StreamOwner {
+export interface StreamMultiplexerHooks {
   readonly link: Link;
   readonly payloadBytesMax: number;
   /** Called when the stream has data or its end to send. */
-  ready(stream: LinkStreamEnd): void;
+  ready(stream: MultiplexedLinkStream): void;
   grant(id: number, byteCount: number): void;
   reset(id: number, reason: string): void;
   /** Called when the stream has finished, before its `closed` callback. */
-  over(stream: LinkStreamEnd): void;
+  over(stream: MultiplexedLinkStream): void;
   /** Defers the stream's `closed` callback, because its user is in the middle of a call. */
-  closeLater(stream: LinkStreamEnd, reason: string): void;
+  closeLater(stream: MultiplexedLinkStream, reason: string): void;
 }
 
 /**
  * One end of a stream. Invariants: `closed` is the last call to its handlers, and is made once; on the
  * accepting side, no callback is made before the handlers are set.
  */
-export class LinkStreamEnd implements LinkStream {
+export class MultiplexedLinkStream implements LinkStream {
   readonly link: Link;
   readonly id: number;
   readonly flow: StreamFlowControl;
   handlers: StreamHandlers | undefined;
   /** Whether the stream is queued for its turn to send. */
   isReady = false;
-  readonly #owner: StreamOwner;
+  readonly #owner: StreamMultiplexerHooks;
   #owesWritable = false;
   #endedHere = false;
   #endSent = false;
   #endedThere = false;
   #over = false;
 
-  constructor(owner: StreamOwner, id: number, flow: StreamFlowControl) {
+  constructor(owner: StreamMultiplexerHooks, id: number, flow: StreamFlowControl) {
     this.#owner = owner;
     this.link = owner.link;
     this.id = id;

@@ -5,7 +5,7 @@ import type { PeerIdentity } from './core/handshake-events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { Link, LinkListener, LinkStream, StreamHandlers } from './link.ts';
 import { decodeReasonText, encodeReasonText } from './reason.ts';
-import { LinkStreamEnd, type StreamOwner } from './stream.ts';
+import { MultiplexedLinkStream, type StreamMultiplexerHooks } from './stream.ts';
 import { frameHeaderBytes, frameType, readU32, writeU32 } from './wire.ts';
 
 export interface StreamMultiplexerOptions {
@@ -19,12 +19,12 @@ export interface StreamMultiplexerOptions {
 }
 
 /** Multiplexes the streams of one connection. Streams with data take turns, one frame each. */
-export class StreamMultiplexer implements StreamOwner {
+export class StreamMultiplexer implements StreamMultiplexerHooks {
   readonly link: Link;
   readonly payloadBytesMax: number;
   readonly #options: StreamMultiplexerOptions;
-  readonly #streams = new Map<number, LinkStreamEnd>();
-  #ready: LinkStreamEnd[] = [];
+  readonly #streams = new Map<number, MultiplexedLinkStream>();
+  #ready: MultiplexedLinkStream[] = [];
   #closing: (() => void)[] = [];
   #opened = 0;
   #served = 0;
@@ -87,7 +87,7 @@ export class StreamMultiplexer implements StreamOwner {
     this.#closeAll();
   }
 
-  ready(stream: LinkStreamEnd): void {
+  ready(stream: MultiplexedLinkStream): void {
     if (stream.isReady || stream.isOver || !(stream.flow.sendable || stream.endsNow)) return;
     stream.isReady = true;
     this.#ready.push(stream);
@@ -106,18 +106,18 @@ export class StreamMultiplexer implements StreamOwner {
     this.#options.channel.touch();
   }
 
-  over(stream: LinkStreamEnd): void {
+  over(stream: MultiplexedLinkStream): void {
     if (!this.#streams.delete(stream.id)) return;
     if (this.#isOwn(stream.id)) this.#opened--;
     else this.#served--;
   }
 
-  closeLater(stream: LinkStreamEnd, reason: string): void {
+  closeLater(stream: MultiplexedLinkStream, reason: string): void {
     if (this.#closing.length === 0) this.#options.clock.setTimer(0, () => this.#closeAll());
     this.#closing.push(() => stream.handlers?.closed(reason));
   }
 
-  #send(stream: LinkStreamEnd): number {
+  #send(stream: MultiplexedLinkStream): number {
     const { limits, channel } = this.#options;
     let sentBytes = 0;
     if (stream.flow.sendable) {
@@ -149,9 +149,9 @@ export class StreamMultiplexer implements StreamOwner {
     return undefined;
   }
 
-  #add(id: number): LinkStreamEnd {
+  #add(id: number): MultiplexedLinkStream {
     const { peer, limits } = this.#options;
-    const stream = new LinkStreamEnd(
+    const stream = new MultiplexedLinkStream(
       this,
       id,
       new StreamFlowControl(peer.streamWindowBytes, limits.streamWindowBytes),

@@ -9,8 +9,8 @@ import {
   type Subject,
   swarm,
 } from '../../verification/simulator/index.ts';
-import { SwarmChecker } from './testing/ledger.ts';
-import { SwarmProcess } from './testing/swarm-process.ts';
+import { LinkFuzzInvariantChecker } from './testing/ledger.ts';
+import { LinkFuzzTestPeer } from './testing/swarm-process.ts';
 
 const names = ['a', 'b', 'c', 'd'];
 const stableMs = 3_000;
@@ -34,7 +34,7 @@ function diallers(prng: Prng): Map<string, string[]> {
 }
 
 /** Returns the problem unless every pair has exactly one link that both sides agree on. */
-function unlinked(processes: ReadonlyMap<string, SwarmProcess>): string | undefined {
+function unlinked(processes: ReadonlyMap<string, LinkFuzzTestPeer>): string | undefined {
   for (const [index, one] of names.entries()) {
     for (const other of names.slice(index + 1)) {
       const [left, right] = [processes.get(one), processes.get(other)];
@@ -49,9 +49,9 @@ function unlinked(processes: ReadonlyMap<string, SwarmProcess>): string | undefi
 }
 
 class LinkSwarm implements Subject {
-  readonly ledger = new SwarmChecker();
+  readonly ledger = new LinkFuzzInvariantChecker();
   readonly #simulation: Simulation;
-  readonly #processes = new Map<string, SwarmProcess>();
+  readonly #processes = new Map<string, LinkFuzzTestPeer>();
   #loading = true;
   #changes = 0;
   #changedMs = 0;
@@ -65,7 +65,7 @@ class LinkSwarm implements Subject {
         const { ledger } = this;
         this.#processes.set(
           name,
-          new SwarmProcess({ host, name, ledger, prng, peers: peers.get(name) ?? [] }),
+          new LinkFuzzTestPeer({ host, name, ledger, prng, peers: peers.get(name) ?? [] }),
         );
       });
       this.#load(name);
@@ -125,7 +125,7 @@ class LinkSwarm implements Subject {
   }
 }
 
-const ledgers: SwarmChecker[] = [];
+const ledgers: LinkFuzzInvariantChecker[] = [];
 const scenario: Scenario = {
   name: 'links',
   summary: 'four processes with links, messages, requests and streams',
@@ -152,7 +152,7 @@ it('links keep their guarantees and converge under random faults', { timeout: 40
   }
   expect(failures.map(({ seed, message }) => `${seed}: ${message}`)).toEqual([]);
   if (given !== undefined) return;
-  const sum = (of: (ledger: SwarmChecker) => number): number =>
+  const sum = (of: (ledger: LinkFuzzInvariantChecker) => number): number =>
     ledgers.reduce((total, ledger) => total + of(ledger), 0);
   expect(sum(({ messages }) => messages)).toBeGreaterThan(100_000);
   expect(sum(({ streams }) => streams)).toBeGreaterThan(1000);

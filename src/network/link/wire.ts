@@ -15,7 +15,7 @@ export const frameHeaderBytes = 12;
 export const linkVersionMin = 1;
 export const linkVersionMax = 2;
 /** The first version that supports `trace` frames. */
-export const versionWithTraces = 2;
+export const firstLinkVersionWithTracing = 2;
 
 export const frameType = {
   /** The frame that identifies the sender; see `encodeHello`. */
@@ -30,7 +30,7 @@ export const frameType = {
    * choice (see `core/contest.ts`).
    */
   adopt: 3,
-  /** Ends a handshake. kind: a `refusalCode`; payload: why, as text. */
+  /** Ends a handshake. kind: a `connectionRefusalCodes`; payload: why, as text. */
   refuse: 4,
 
   heartbeat: 16,

@@ -3,11 +3,11 @@ import { z } from 'zod';
 import { SseParser } from './client/sse-parser.ts';
 import { explain, putBody, serviceName } from './schemas.ts';
 import {
-  deleteReply,
-  putReply,
-  serviceReply,
-  servicesReply,
-  watchEvents,
+  deregisterResponseSchema,
+  registerResponseSchema,
+  serviceListResponseSchema,
+  serviceResponseSchema,
+  watchEventSchemas,
 } from './testing/response-schemas.ts';
 import type { WatchFrame } from './watch-frame.ts';
 import { decodeFrame, encodeFrame, parsePosition, paths } from './wire.ts';
@@ -48,7 +48,14 @@ describe('the wire format', () => {
   // another.
   it('is version 1, and changes only on purpose', () => {
     expect(frames.map(encodeFrame).join('')).toMatchSnapshot();
-    const schemas = { putBody, putReply, deleteReply, serviceReply, servicesReply, ...watchEvents };
+    const schemas = {
+      putBody,
+      putReply: registerResponseSchema,
+      deleteReply: deregisterResponseSchema,
+      serviceReply: serviceResponseSchema,
+      servicesReply: serviceListResponseSchema,
+      ...watchEventSchemas,
+    };
     const described = Object.entries(schemas).map(([name, schema]) => [
       name,
       z.toJSONSchema(schema, { io: 'input' }),
@@ -65,7 +72,7 @@ describe('the wire format', () => {
     const text = frames.map(encodeFrame).join('');
     const blocks = new SseParser(10_000).push(new TextEncoder().encode(text));
     expect(blocks.map(decodeFrame)).toEqual(frames);
-    for (const { event, data } of blocks) watchEvents[event]?.parse(JSON.parse(data));
+    for (const { event, data } of blocks) watchEventSchemas[event]?.parse(JSON.parse(data));
   });
 
   it('ignores unknown events and fields from later versions', () => {

@@ -16,16 +16,16 @@ export interface ControlRequest {
   readonly waitMs: number;
 }
 
-/** Resolves to the JSON body of the response. Rejects as `openResponse` does. */
+/** Resolves to the JSON body of the response. Rejects as `sendControlRequest` does. */
 export async function requestJson<Body>({ waitMs, ...rest }: ControlRequest): Promise<Body> {
-  return (await json(await openResponse(rest, AbortSignal.timeout(waitMs)))) as Body;
+  return (await json(await sendControlRequest(rest, AbortSignal.timeout(waitMs)))) as Body;
 }
 
 /**
  * Sends a request, and resolves once a successful response begins. Rejects with the server's HoldfastError,
  * or with the node:http error if no response arrives.
  */
-export async function openResponse(
+export async function sendControlRequest(
   { host = '127.0.0.1', port, key, path, body, ...given }: Omit<ControlRequest, 'waitMs'>,
   signal?: AbortSignal,
 ): Promise<IncomingMessage> {

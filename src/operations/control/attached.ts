@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { describeError, HoldfastError, ignore } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
-import { openTunnel, type ServedServiceList, servedServicesPath, type TunnelTarget } from './tunnel.ts';
+import { type HostedServiceList, hostedServicesPath, openTunnel, type TunnelTarget } from './tunnel.ts';
 import type { ProcessRow } from './wire.ts';
 
 const waitMs = 5_000;
@@ -16,7 +16,7 @@ const ports = new Map<string, Promise<number>>();
  * Lists the services of a `holdfast serve`. Each gets a loopback port that leads to it, so that commands and
  * the console reach it like any other process. Rejects if that process does not respond or refuses the key.
  */
-export async function forwardServedProcesses(url: string, key: string): Promise<ProcessRow[]> {
+export async function portForwardServeServices(url: string, key: string): Promise<ProcessRow[]> {
   const { since, services } = await listServices(url, key);
 
   const rows = services.map(async ({ name: service, instance, state }): Promise<ProcessRow> => {
@@ -30,7 +30,7 @@ export async function forwardServedProcesses(url: string, key: string): Promise<
   return Promise.all(rows);
 }
 
-async function listServices(url: string, key: string): Promise<ServedServiceList> {
+async function listServices(url: string, key: string): Promise<HostedServiceList> {
   if (!/^https?:$/.test(URL.parse(url)?.protocol ?? '')) {
     throw new HoldfastError(
       'invalid_argument',
@@ -43,13 +43,13 @@ async function listServices(url: string, key: string): Promise<ServedServiceList
     redirect: 'error',
     signal: AbortSignal.timeout(waitMs),
   } as const;
-  const response = await fetch(url.replace(/\/$/, '') + servedServicesPath, init).catch((error: Error) => {
+  const response = await fetch(url.replace(/\/$/, '') + hostedServicesPath, init).catch((error: Error) => {
     throw new HoldfastError(
       'unavailable',
       `${origin} does not respond: ${describeError(error.cause ?? error)}`,
     );
   });
-  if (response.ok) return (await response.json()) as ServedServiceList;
+  if (response.ok) return (await response.json()) as HostedServiceList;
 
   if (response.status === 401) {
     const text = `${origin} refuses the key: give CLUSTER_KEY the same value here and for holdfast serve.`;

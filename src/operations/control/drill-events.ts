@@ -1,5 +1,5 @@
 import type { Check } from '../topology/index.ts';
-import type { HealResponse } from './wire.ts';
+import type { ClearFaultsResponse } from './wire.ts';
 
 /**
  * An event of a running drill, one JSON object per line. `holdfast drill --json` prints it, and `up` forwards
@@ -12,18 +12,18 @@ export type DrillEvent = { readonly atMs: number } & (
   /** A fault was injected or removed. The text is one sentence. */
   | { readonly type: 'broken' | 'healed'; readonly text: string }
   /** No samples are sent during the checks. */
-  | ({ readonly type: 'figures' } & ClientSample)
+  | ({ readonly type: 'figures' } & DrillClientStatsSample)
   | { readonly type: 'verdict'; readonly report: DrillReport }
   /**
    * Sent by `up`, after it has removed the faults it could, when the drill's client left without a verdict.
    */
-  | ({ readonly type: 'abandoned' } & HealResponse)
+  | ({ readonly type: 'abandoned' } & ClearFaultsResponse)
 );
 
 export type DrillPhase = 'warming-up' | 'breaking' | 'healing' | 'calming-down' | 'checking';
 
 /** Client statistics for one sampling interval of a drill. */
-export interface ClientSample {
+export interface DrillClientStatsSample {
   /** The length of the sampling interval. */
   readonly forMs: number;
   /** Completed operations, including errors. */
@@ -51,7 +51,7 @@ export interface DrillReport {
   readonly longestStallMs: number;
   readonly checks: readonly Check[];
   readonly steps: readonly DrillStep[];
-  readonly figures: readonly (ClientSample & { readonly atS: number })[];
+  readonly figures: readonly (DrillClientStatsSample & { readonly atS: number })[];
 }
 
 /** A fault or a recovery caused by the drill, or an operator's action during it. */

@@ -1,21 +1,33 @@
-export { errorFromWire, isConnectionRefused, openResponse, requestJson, type WireError } from './ask.ts';
-export type { ClientSample, DrillEvent, DrillPhase, DrillReport, DrillStep } from './drill-events.ts';
+export {
+  errorFromWire,
+  isConnectionRefused,
+  requestJson,
+  sendControlRequest,
+  type WireError,
+} from './ask.ts';
+export type {
+  DrillClientStatsSample,
+  DrillEvent,
+  DrillPhase,
+  DrillReport,
+  DrillStep,
+} from './drill-events.ts';
 export { type ClusterAddresses, consoleTokenOf, registeredProcesses } from './registered.ts';
 export {
+  type HostedServiceList,
+  hostedServicesPath,
   openTunnel,
-  type ServedServiceList,
-  servedServicesPath,
-  spliceTunnel,
+  pipeSocketThroughTunnel,
   tunnelBytesMax,
 } from './tunnel.ts';
 export {
+  type ClearFaultsResponse,
   type ControlActionRequest,
   type ControlActionResponse,
   type ControlActionResult,
   controlPaths,
   type DrillRequest,
   type FaultPlan,
-  type HealResponse,
   isProcessRowRunning,
   type ProcessAction,
   type ProcessEvent,
@@ -25,9 +37,9 @@ export {
   processActions,
   processUrlOf,
   type ReportedState,
+  type RunningSystemList,
+  type RunningSystemSummary,
   reportedStates,
   type ShutdownResponse,
-  type StopResponse,
-  type SystemList,
-  type SystemRow,
+  type StopDrillResponse,
 } from './wire.ts';

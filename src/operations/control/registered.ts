@@ -4,7 +4,7 @@ import { clusterTls, operatorIdentity, serviceNameInCertificate } from '../../fo
 import type { Instance } from '../../network/calls/index.ts';
 import { incarnationStartOf } from '../../network/registry/incarnation/index.ts';
 import { requestJson } from './ask.ts';
-import { forwardServedProcesses } from './attached.ts';
+import { portForwardServeServices } from './attached.ts';
 import type { ProcessRow } from './wire.ts';
 
 /** How a deployment without `holdfast up` is reached. */
@@ -25,7 +25,7 @@ const waitMs = 3_000;
 export async function registeredProcesses(place: ClusterAddresses): Promise<ProcessRow[]> {
   const { registries, served, collector, key } = place;
   if (served !== undefined) {
-    const rows = await forwardServedProcesses(served, key);
+    const rows = await portForwardServeServices(served, key);
     return collector === undefined ? rows : [...rows, await collectorRow(collector, key)];
   }
 

@@ -7,14 +7,14 @@ import { ignore } from '../../foundation/std/index.ts';
 import type { InstanceState } from '../../network/calls/index.ts';
 
 /** GET lists the services, and a WebSocket to `<path>/<service>?caller=<name>` connects to one. */
-export const servedServicesPath = '/_holdfast/services';
+export const hostedServicesPath = '/_holdfast/services';
 
 /** The largest message. A larger write is split. */
 export const tunnelBytesMax = 1024 * 1024;
 
 const handshakeTimeoutMs = 5_000;
 
-export interface ServedServiceList {
+export interface HostedServiceList {
   /** When the process started, in ISO 8601. */
   readonly since: string;
   readonly services: readonly {
@@ -41,7 +41,7 @@ export async function openTunnel(
 ): Promise<void> {
   const { WebSocket } = await import('ws');
   const tunnel = new WebSocket(
-    `${url.replace(/\/$/, '')}${servedServicesPath}/${service}?caller=${caller}`,
+    `${url.replace(/\/$/, '')}${hostedServicesPath}/${service}?caller=${caller}`,
     {
       headers: { ...keyHeaders(key) },
       handshakeTimeout: handshakeTimeoutMs,
@@ -55,11 +55,11 @@ export async function openTunnel(
     const why = cause.message.endsWith(': 401') ? 'it has another CLUSTER_KEY, or none' : cause.message;
     throw new Error(`${service} cannot be reached at ${new URL(url).origin}: ${why}`);
   });
-  spliceTunnel(tunnel, socket);
+  pipeSocketThroughTunnel(tunnel, socket);
 }
 
 /** Passes bytes both ways, with backpressure. An abrupt close on one side is passed on as an abrupt close. */
-export function spliceTunnel(tunnel: WebSocket, socket: TunnelEnd): void {
+export function pipeSocketThroughTunnel(tunnel: WebSocket, socket: TunnelEnd): void {
   socket.on('error', () => tunnel.terminate());
   socket.on('end', () => tunnel.close());
   socket.on('close', () => tunnel.close());

@@ -105,7 +105,7 @@ export interface ShutdownResponse {
 }
 
 /** A running system and its drills. */
-export interface SystemRow {
+export interface RunningSystemSummary {
   readonly name: string;
   /** A one-line summary, or null if the system has none. */
   readonly summary: string | null;
@@ -113,8 +113,8 @@ export interface SystemRow {
   readonly drills: readonly { readonly name: string; readonly summary: string }[];
 }
 
-export interface SystemList {
-  readonly systems: readonly SystemRow[];
+export interface RunningSystemList {
+  readonly systems: readonly RunningSystemSummary[];
   /** Why faults may not be injected here, or null if they may. */
   readonly refusal: string | null;
 }
@@ -132,11 +132,11 @@ export interface DrillRequest {
 export type FaultPlan = Readonly<Record<string, readonly Fault[]>>;
 
 /** `healed`: all processes are ready again and have no fault. */
-export interface HealResponse {
+export interface ClearFaultsResponse {
   readonly healed: boolean;
 }
 
-export interface StopResponse extends HealResponse {
+export interface StopDrillResponse extends ClearFaultsResponse {
   /** Which drill was stopped; null when there was none. */
   readonly stopped: DrillRequest | null;
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort, ServiceProcess } from '../../application/service/testing/index.ts';
-import { guideStepsOf, Terminal } from './testing/shell-guide.ts';
+import { PersistentBashSession, readGuideShellSteps } from './testing/shell-guide.ts';
 
 const cli = path.resolve(import.meta.dirname, '../../cli/bin.mjs');
 
@@ -28,10 +28,10 @@ it('the barbershop guide works as written under holdfast up', async () => {
   const config = path.join(folder, 'holdfast.config.mjs');
   writeFileSync(config, configText(port));
 
-  const steps = guideStepsOf('guides/barbershop');
+  const steps = readGuideShellSteps('guides/barbershop');
   const [, variable, value] = /^(\w+)=(\w+) npm start\n$/.exec(steps[0].script);
   const up = new ServiceProcess(cli, { args: ['up', '--config', config], env: { [variable]: value } });
-  const terminal = new Terminal(folder, process.env);
+  const terminal = new PersistentBashSession(folder, process.env);
   onTestFinished(async () => {
     await up.stop();
     terminal.close();

@@ -2,17 +2,17 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { FakeDockerHost } from './testing/bridge/bridge.ts';
-import { guideStepsOf, Terminal } from './testing/shell-guide.ts';
+import { PersistentBashSession, readGuideShellSteps } from './testing/shell-guide.ts';
 
 it('the barbershop guide works as written under Compose', async () => {
   const bridge = await FakeDockerHost.start();
-  const terminal = new Terminal(bridge.project, bridge.env);
+  const terminal = new PersistentBashSession(bridge.project, bridge.env);
   onTestFinished(async () => {
     terminal.close();
     await bridge.stop();
   });
   const gateway = await bridge.published(8000);
-  const [start, ...steps] = guideStepsOf('guides/barbershop').filter(
+  const [start, ...steps] = readGuideShellSteps('guides/barbershop').filter(
     ({ heading }) => heading !== 'Start with `up`',
   );
 

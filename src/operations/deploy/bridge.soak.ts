@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { keyHeader, Prng } from '../../foundation/std/index.ts';
 import { FakeDockerHost } from './testing/bridge/bridge.ts';
-import { ExampleClient, longWaitOptions } from './testing/visit.ts';
+import { ExampleSystemsClient, longWaitOptions } from './testing/visit.ts';
 import { BackgroundWriters } from './testing/writers.ts';
 
 const seed = Number(process.env.SEED ?? randomInt(2 ** 31));
@@ -53,11 +53,11 @@ afterEach(async ({ task }) => {
 });
 
 describe('the four example systems', () => {
-  let visit: ExampleClient;
+  let visit: ExampleSystemsClient;
   let writers: BackgroundWriters;
   beforeAll(async () => {
     bridge = await FakeDockerHost.start();
-    visit = new ExampleClient(await bridge.published(8000));
+    visit = new ExampleSystemsClient(await bridge.published(8000));
     await up();
   }, 2 * startMs);
   afterAll(async () => {
@@ -181,7 +181,7 @@ describe('a new project with service identity', () => {
   it('keeps its data when it gets new passwords', async () => {
     const password = () => exec('orders-1', 'cat /secrets/database-password.orders');
     const order = { id: 'o1', item: 'vase', email: 'ada@example.com', cents: 250 };
-    const visit = new ExampleClient(await bridge.published(8000));
+    const visit = new ExampleSystemsClient(await bridge.published(8000));
     await visit.must('POST', '/orders', order);
     const inbox = () => visit.must('GET', `/mail/${order.email}`);
     await expect.poll(inbox, longWaitOptions).toHaveLength(1);

@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { Podman, repositoryRoot, runProgram } from './testing/podman.ts';
-import { ExampleClient, longWaitOptions } from './testing/visit.ts';
+import { ExampleSystemsClient, longWaitOptions } from './testing/visit.ts';
 
 const podman = new Podman();
 const file = join(repositoryRoot, 'compose.yaml');
@@ -26,7 +26,7 @@ const exec = async (service: string, script: string) =>
 const sql = (node: string, query: string) =>
   exec(node, `PGPASSWORD=$(cat /secrets/postgres-password) psql -h /tmp -U postgres -Atc "${query}"`);
 const redis = 'REDISCLI_AUTH=$(cat /secrets/redis-password) redis-cli';
-const visit = () => new ExampleClient(`${addresses.gateway}:8000`);
+const visit = () => new ExampleSystemsClient(`${addresses.gateway}:8000`);
 
 /** In place of a bridge and its DNS, every container gets a loopback address and a hosts file. */
 function place(): void {

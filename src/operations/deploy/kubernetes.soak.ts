@@ -8,7 +8,7 @@ import { RedisServer } from '../../network/registry/testing/index.ts';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { KubernetesControlPlane } from './testing/control-plane.ts';
 import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
-import { ExampleClient, longWaitOptions } from './testing/visit.ts';
+import { ExampleSystemsClient, longWaitOptions } from './testing/visit.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Kubernetes objects
 type Item = any;
@@ -156,7 +156,7 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
   await play(pods);
 
   const podOf = (name: string) => pods.find(({ spec }) => spec.containers[0].name === name).metadata.name;
-  const visit = new ExampleClient(`${addresses[podOf('gateway')]}:8000`);
+  const visit = new ExampleSystemsClient(`${addresses[podOf('gateway')]}:8000`);
   const inConsole = (...args: string[]) =>
     podman.run('exec', `${podOf('console')}-console`, 'holdfast', ...args);
   const count = async () => JSON.parse(await inConsole('ps', '--json')).length;

@@ -5,7 +5,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
  * The OS user that the database programs (PostgreSQL, Redis, etcd) run as, since PostgreSQL refuses to run as
  * root.
  */
-export interface EngineAccount {
+export interface DatabaseOsAccount {
   /** The user to switch to, who must own the data. */
   readonly owner?: { readonly uid: number; readonly gid: number };
   /** A command to put before the program. */
@@ -17,7 +17,7 @@ export interface EngineAccount {
  * under /root, the programs only appear to be that user, in a user namespace. Throws `failed_precondition`
  * if that is not possible either.
  */
-export function chooseEngineAccount(paths: readonly string[]): EngineAccount {
+export function chooseDatabaseOsAccount(paths: readonly string[]): DatabaseOsAccount {
   if (process.getuid?.() !== 0) return { prefix: [] };
   const id = (flag: string, name: string): number =>
     Number.parseInt(spawnSync('id', [flag, name], { encoding: 'utf8' }).stdout, 10);

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { enginesFolder, nodeName } from './layout.ts';
+import { databaseNodeName, enginesFolder } from './layout.ts';
 import { limits } from './limits.ts';
 
 // This marker file exists while the cluster's first start is in progress. Patroni waits forever after an
@@ -10,12 +10,12 @@ import { limits } from './limits.ts';
 const markerIn = (dataFolder: string): string => join(enginesFolder(dataFolder), 'postgres-bootstrapping');
 
 /** Called before the nodes start. It leaves a cluster that has ever been in service alone. */
-export function beginBootstrap(dataFolder: string): void {
+export function beginPostgresBootstrap(dataFolder: string): void {
   const folders = Array.from({ length: limits.postgresNodes }, (_, index) =>
-    join(enginesFolder(dataFolder), nodeName('postgres', index)),
+    join(enginesFolder(dataFolder), databaseNodeName('postgres', index)),
   );
   if (existsSync(markerIn(dataFolder))) {
-    folders.push(join(enginesFolder(dataFolder), nodeName('etcd', 0)));
+    folders.push(join(enginesFolder(dataFolder), databaseNodeName('etcd', 0)));
     for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   } else if (!folders.some((folder) => existsSync(folder))) {
     writeFileSync(markerIn(dataFolder), '');
@@ -23,7 +23,7 @@ export function beginBootstrap(dataFolder: string): void {
 }
 
 /** Called before the first database is created. */
-export function endBootstrap(dataFolder: string): void {
+export function endPostgresBootstrap(dataFolder: string): void {
   rmSync(markerIn(dataFolder), { force: true });
   const folder = openSync(enginesFolder(dataFolder), 'r');
   try {

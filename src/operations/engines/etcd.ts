@@ -1,14 +1,18 @@
 import { join } from 'node:path';
 import { must } from '../../foundation/std/index.ts';
-import { type EngineLayout, loopback } from './layout.ts';
+import { type DatabaseClusterLayout, loopback } from './layout.ts';
 import { limits } from './limits.ts';
-import type { EngineNode, NodeRunnerConfig } from './node.ts';
+import type { DatabaseNodeRunnerConfig, DatabaseNodeSpec } from './node.ts';
 
 /**
  * The store in which Patroni elects the primary. One member is enough on one machine. Patroni's built-in Raft
  * would save this process, but a member of it can fail for good after a restart.
  */
-export function etcdNode({ programs }: NodeRunnerConfig, layout: EngineLayout, folder: string): EngineNode {
+export function etcdNode(
+  { programs }: DatabaseNodeRunnerConfig,
+  layout: DatabaseClusterLayout,
+  folder: string,
+): DatabaseNodeSpec {
   const { port, peer } = must(layout.etcd[0], 'an etcd node');
   const clientUrl = `http://${loopback}:${port}`;
   const peerUrl = `http://${loopback}:${peer}`;
@@ -48,7 +52,7 @@ export function etcdNode({ programs }: NodeRunnerConfig, layout: EngineLayout, f
  * promoted at once, instead of when the lease expires. Resolves to false while etcd is not ready.
  */
 export async function releaseLeaderKey(
-  layout: EngineLayout,
+  layout: DatabaseClusterLayout,
   scope: string,
   node: string,
 ): Promise<boolean> {
@@ -61,13 +65,13 @@ export async function releaseLeaderKey(
 }
 
 /** Resolves to a token if etcd responds and has authentication enabled. */
-async function signIn(layout: EngineLayout): Promise<string | undefined> {
+async function signIn(layout: DatabaseClusterLayout): Promise<string | undefined> {
   return (await post(layout, 'auth/authenticate', { name: 'root', password: layout.password }))?.token;
 }
 
 /** Resolves to undefined for any failure. */
 async function post(
-  { etcd }: EngineLayout,
+  { etcd }: DatabaseClusterLayout,
   path: string,
   body: object,
   headers = {},

@@ -1,5 +1,5 @@
-export { nodesInRole, pauseReplay, withPostgres } from './inspect.ts';
-export { enginesFolder, engineUrl, readEngineLayout } from './layout.ts';
+export { databaseNodesInRole, pauseWalReplay, withPostgres } from './inspect.ts';
+export { enginesFolder, engineUrl, readDatabaseClusterLayout } from './layout.ts';
 export { limits as engineLimits } from './limits.ts';
-export { planEngines } from './plan.ts';
-export { startPrivatePostgres, startPrivateRedis } from './private.ts';
+export { planDatabaseProcesses } from './plan.ts';
+export { startTemporaryPostgres, startTemporaryRedis } from './private.ts';

@@ -10,7 +10,7 @@ import { limits } from './limits.ts';
 export const loopback = '127.0.0.1';
 
 /** An engine, or the store that PostgreSQL's failover depends on. */
-export type NodeKind = EngineName | 'etcd';
+export type DatabaseNodeKind = EngineName | 'etcd';
 
 const port = z.int().min(1).max(65_535);
 const schema = z.object({
@@ -22,14 +22,15 @@ const schema = z.object({
 });
 
 /** The ports and the password of the engines. They never change, since the nodes store them in their data. */
-export type EngineLayout = z.infer<typeof schema>;
+export type DatabaseClusterLayout = z.infer<typeof schema>;
 
 export const enginesFolder = (dataFolder: string): string => join(dataFolder, 'engines');
 const layoutFile = (dataFolder: string): string => join(enginesFolder(dataFolder), 'layout.json');
-export const nodeName = (engine: NodeKind, index: number): string => `${engine}-${index + 1}`;
+export const databaseNodeName = (engine: DatabaseNodeKind, index: number): string =>
+  `${engine}-${index + 1}`;
 
 /** Throws `failed_precondition` if the file is missing or damaged. */
-export function readEngineLayout(dataFolder: string): EngineLayout {
+export function readDatabaseClusterLayout(dataFolder: string): DatabaseClusterLayout {
   const file = layoutFile(dataFolder);
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
@@ -40,17 +41,18 @@ export function readEngineLayout(dataFolder: string): EngineLayout {
 }
 
 /** Reads the layout, or makes one on the first start. `reserved` are the topology's own ports. */
-export async function openEngineLayout(
+export async function openDatabaseClusterLayout(
   dataFolder: string,
   reserved: readonly number[],
-): Promise<EngineLayout> {
+): Promise<DatabaseClusterLayout> {
   const folder = enginesFolder(dataFolder);
   const file = layoutFile(dataFolder);
-  const hasData = (engine: EngineName): boolean => existsSync(join(folder, nodeName(engine, 0)));
-  if (existsSync(file) || hasData('postgres') || hasData('redis')) return readEngineLayout(dataFolder);
+  const hasData = (engine: EngineName): boolean => existsSync(join(folder, databaseNodeName(engine, 0)));
+  if (existsSync(file) || hasData('postgres') || hasData('redis'))
+    return readDatabaseClusterLayout(dataFolder);
   const password = randomBytes(24).toString('hex');
   const etcd = [{ port: await nodePort(reserved), peer: await nodePort(reserved) }];
-  const layout: EngineLayout = { version: 1, password, etcd, postgres: [], redis: [] };
+  const layout: DatabaseClusterLayout = { version: 1, password, etcd, postgres: [], redis: [] };
   while (layout.postgres.length < limits.postgresNodes) {
     layout.postgres.push({ port: await nodePort(reserved), api: await nodePort(reserved) });
   }
@@ -65,7 +67,7 @@ export async function openEngineLayout(
 }
 
 /** The value of an engine's placeholder. Each service has a PostgreSQL database of its own name. */
-export function engineUrl(layout: EngineLayout, engine: EngineName, service: string): string {
+export function engineUrl(layout: DatabaseClusterLayout, engine: EngineName, service: string): string {
   const addresses = layout[engine].map(({ port }) => `${loopback}:${port}`);
   if (engine === 'postgres') return `postgres://postgres:${layout.password}@${addresses.join()}/${service}`;
   return addresses.map((address) => `redis://:${layout.password}@${address}`).join();

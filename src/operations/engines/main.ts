@@ -6,20 +6,20 @@ import { constants } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { must } from '../../foundation/std/index.ts';
-import { enginesFolder, nodeName, readEngineLayout } from './layout.ts';
+import { databaseNodeName, enginesFolder, readDatabaseClusterLayout } from './layout.ts';
 import { limits } from './limits.ts';
-import type { NodeRunnerConfig } from './node.ts';
+import type { DatabaseNodeRunnerConfig } from './node.ts';
 
-const order = JSON.parse(must(process.argv[2], 'an order')) as NodeRunnerConfig;
+const order = JSON.parse(must(process.argv[2], 'an order')) as DatabaseNodeRunnerConfig;
 const { owner, prefix } = order.account;
-const folder = join(enginesFolder(order.dataFolder), nodeName(order.engine, order.index));
+const folder = join(enginesFolder(order.dataFolder), databaseNodeName(order.engine, order.index));
 const kinds = {
   etcd: async () => (await import('./etcd.ts')).etcdNode,
   postgres: async () => (await import('./postgres.ts')).postgresNode,
   redis: async () => (await import('./redis.ts')).redisNode,
 };
 const describe = await kinds[order.engine]();
-const node = await describe(order, readEngineLayout(order.dataFolder), folder);
+const node = await describe(order, readDatabaseClusterLayout(order.dataFolder), folder);
 
 mkdirSync(folder, { recursive: true, mode: 0o700 });
 for (const name of Object.keys(node.files)) rmSync(join(folder, name), { force: true });

@@ -1,22 +1,22 @@
-import type { EngineAccount } from './account.ts';
-import type { NodeKind } from './layout.ts';
-import type { EnginePrograms } from './programs.ts';
+import type { DatabaseOsAccount } from './account.ts';
+import type { DatabaseNodeKind } from './layout.ts';
+import type { DatabaseExecutablePaths } from './programs.ts';
 
 /**
  * The configuration that `up` passes to a node's runner. It is on the command line, so it holds no secret.
  */
-export interface NodeRunnerConfig {
-  readonly engine: NodeKind;
+export interface DatabaseNodeRunnerConfig {
+  readonly engine: DatabaseNodeKind;
   readonly index: number;
   readonly dataFolder: string;
-  readonly programs: EnginePrograms;
-  readonly account: EngineAccount;
+  readonly programs: DatabaseExecutablePaths;
+  readonly account: DatabaseOsAccount;
   /** The PostgreSQL databases that services need. */
   readonly databases: readonly string[];
 }
 
 /** How to run one node of an engine, in a folder of its own. */
-export interface EngineNode {
+export interface DatabaseNodeSpec {
   /** Files to write at every start, and files to write only if they are missing. */
   readonly files: Readonly<Record<string, string>>;
   readonly initialFiles?: Readonly<Record<string, string>>;

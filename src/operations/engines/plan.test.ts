@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { fillPlaceholders, resolveTopology } from '../topology/index.ts';
-import { beginBootstrap, endBootstrap } from './bootstrap.ts';
-import { openEngineLayout } from './layout.ts';
-import { planEngines } from './plan.ts';
+import { beginPostgresBootstrap, endPostgresBootstrap } from './bootstrap.ts';
+import { openDatabaseClusterLayout } from './layout.ts';
+import { planDatabaseProcesses } from './plan.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -18,14 +18,18 @@ const processesOf = (env: Record<string, string>, name = 'shop') =>
 const both = { DATABASE_URL: '{postgres}', CACHE_URL: '{redis}', OTHER: '{constructor}' };
 
 it('names every missing program in one message, with the command that installs it', async () => {
-  await expect(planEngines(processesOf(both), folder, folder)).rejects.toThrow(
+  await expect(planDatabaseProcesses(processesOf(both), folder, folder)).rejects.toThrow(
     /^--engines cannot find .*patroni, etcd, and redis-server\. .*apt-get install .*patroni .* redis-server$/,
   );
 });
 
 it('rejects a topology that uses no engine, or has a service named after one', async () => {
-  await expect(planEngines(processesOf({}), folder, '')).rejects.toThrow('No service uses an engine');
-  await expect(planEngines(processesOf(both, 'redis'), folder, '')).rejects.toThrow('another name');
+  await expect(planDatabaseProcesses(processesOf({}), folder, '')).rejects.toThrow(
+    'No service uses an engine',
+  );
+  await expect(planDatabaseProcesses(processesOf(both, 'redis'), folder, '')).rejects.toThrow(
+    'another name',
+  );
 });
 
 it('fills engine placeholders, or omits their variables without engines', () => {
@@ -37,21 +41,21 @@ it('fills engine placeholders, or omits their variables without engines', () => 
 });
 
 it('keeps the ports and password across starts, and rejects a corrupt layout', async () => {
-  expect(await openEngineLayout(folder, [])).toEqual(await openEngineLayout(folder, []));
+  expect(await openDatabaseClusterLayout(folder, [])).toEqual(await openDatabaseClusterLayout(folder, []));
   writeFileSync(join(folder, 'engines', 'layout.json'), '{');
-  await expect(openEngineLayout(folder, [])).rejects.toThrow('is missing or damaged');
+  await expect(openDatabaseClusterLayout(folder, [])).rejects.toThrow('is missing or damaged');
 });
 
 it('discards an interrupted bootstrap, but never a cluster that was in service', async () => {
-  await openEngineLayout(folder, []);
+  await openDatabaseClusterLayout(folder, []);
   const node = join(folder, 'engines', 'postgres-2');
-  beginBootstrap(folder);
+  beginPostgresBootstrap(folder);
   mkdirSync(node);
-  beginBootstrap(folder);
+  beginPostgresBootstrap(folder);
   expect(existsSync(node)).toBe(false);
   mkdirSync(node);
-  endBootstrap(folder);
-  beginBootstrap(folder);
-  beginBootstrap(folder);
+  endPostgresBootstrap(folder);
+  beginPostgresBootstrap(folder);
+  beginPostgresBootstrap(folder);
   expect(existsSync(node)).toBe(true);
 });

@@ -1,13 +1,19 @@
 import { chmodSync } from 'node:fs';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { type EngineName, engineNames, type ProcessSpec, usesEngine } from '../topology/index.ts';
-import { chooseEngineAccount } from './account.ts';
-import { beginBootstrap } from './bootstrap.ts';
-import { enginesFolder, engineUrl, type NodeKind, nodeName, openEngineLayout } from './layout.ts';
-import type { NodeRunnerConfig } from './node.ts';
-import { findEnginePrograms } from './programs.ts';
+import { chooseDatabaseOsAccount } from './account.ts';
+import { beginPostgresBootstrap } from './bootstrap.ts';
+import {
+  type DatabaseNodeKind,
+  databaseNodeName,
+  enginesFolder,
+  engineUrl,
+  openDatabaseClusterLayout,
+} from './layout.ts';
+import type { DatabaseNodeRunnerConfig } from './node.ts';
+import { findDatabaseExecutables } from './programs.ts';
 
-export interface EnginePlan {
+export interface DatabaseProcessPlan {
   /** One process for each node. */
   readonly specs: readonly ProcessSpec[];
   /** Every port that the nodes listen on. */
@@ -17,11 +23,11 @@ export interface EnginePlan {
 }
 
 /** Plans the engines that these processes refer to. Throws a `HoldfastError` if they cannot run here. */
-export async function planEngines(
+export async function planDatabaseProcesses(
   processes: readonly ProcessSpec[],
   dataFolder: string,
   path: string,
-): Promise<EnginePlan> {
+): Promise<DatabaseProcessPlan> {
   const usersOf = (engine: EngineName): string[] => [
     ...new Set(processes.filter((spec) => usesEngine(spec, engine)).map(({ service }) => service)),
   ];
@@ -30,7 +36,7 @@ export async function planEngines(
     const example = "env: { DATABASE_URL: '{postgres}', CACHE_URL: '{redis}' }";
     throw new HoldfastError('failed_precondition', `No service uses an engine. Give one ${example}.`);
   }
-  const kinds = engines.flatMap((engine): NodeKind[] =>
+  const kinds = engines.flatMap((engine): DatabaseNodeKind[] =>
     engine === 'postgres' ? ['etcd', engine] : [engine],
   );
   const clash = processes.find(({ service }) => kinds.some((each) => service.replace(/-\d$/, '') === each));
@@ -38,24 +44,24 @@ export async function planEngines(
     const text = `--engines needs the name ${clash.service}: give the service another name.`;
     throw new HoldfastError('failed_precondition', text);
   }
-  const programs = findEnginePrograms(engines, path);
+  const programs = findDatabaseExecutables(engines, path);
   const reserved = processes.map(({ port }) => port);
-  const layout = await openEngineLayout(dataFolder, reserved);
+  const layout = await openDatabaseClusterLayout(dataFolder, reserved);
   chmodSync(enginesFolder(dataFolder), 0o755);
-  const account = chooseEngineAccount([
+  const account = chooseDatabaseOsAccount([
     enginesFolder(dataFolder),
     ...Object.values(programs).filter(Boolean),
   ]);
-  if (engines.includes('postgres')) beginBootstrap(dataFolder);
+  if (engines.includes('postgres')) beginPostgresBootstrap(dataFolder);
   const nodes = kinds.flatMap((engine) => layout[engine].map((ports, index) => ({ engine, index, ports })));
   const databases = usersOf('postgres');
   return {
     specs: nodes.map(({ engine, index, ports }) => {
-      const order: NodeRunnerConfig = { engine, index, dataFolder, programs, account, databases };
+      const order: DatabaseNodeRunnerConfig = { engine, index, dataFolder, programs, account, databases };
       return {
         role: 'engine',
         service: engine,
-        instance: nodeName(engine, index),
+        instance: databaseNodeName(engine, index),
         main: new URL('./main.ts', import.meta.url),
         port: ports.port,
         env: {},
@@ -64,7 +70,11 @@ export async function planEngines(
     }),
     ports: nodes.flatMap(({ engine, index, ports }) =>
       Object.entries(ports).map(([use, port]) => {
-        return { service: nodeName(engine, index), instance: `${nodeName(engine, index)} ${use}`, port };
+        return {
+          service: databaseNodeName(engine, index),
+          instance: `${databaseNodeName(engine, index)} ${use}`,
+          port,
+        };
       }),
     ),
     urlOf: (engine, service) => engineUrl(layout, engine, service),

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import pg from 'pg';
 import { must } from '../../foundation/std/index.ts';
-import { endBootstrap } from './bootstrap.ts';
+import { endPostgresBootstrap } from './bootstrap.ts';
 import { releaseLeaderKey } from './etcd.ts';
-import { type EngineLayout, loopback, nodeName } from './layout.ts';
+import { type DatabaseClusterLayout, databaseNodeName, loopback } from './layout.ts';
 import { limits } from './limits.ts';
-import type { EngineNode, NodeRunnerConfig } from './node.ts';
+import type { DatabaseNodeRunnerConfig, DatabaseNodeSpec } from './node.ts';
 
 const scope = 'holdfast';
 
@@ -24,11 +24,11 @@ case $args in *"$1"*) kill -s KILL "$pid" ;; esac
 
 /** A PostgreSQL server under Patroni. Resolves once etcd is ready: Patroni would retry only after 5 s. */
 export async function postgresNode(
-  order: NodeRunnerConfig,
-  layout: EngineLayout,
+  order: DatabaseNodeRunnerConfig,
+  layout: DatabaseClusterLayout,
   folder: string,
-): Promise<EngineNode> {
-  const name = nodeName('postgres', order.index);
+): Promise<DatabaseNodeSpec> {
+  const name = databaseNodeName('postgres', order.index);
   while (!(await releaseLeaderKey(layout, scope, name))) await setTimeout(limits.startingPeriodMs);
   const has = (name: string): boolean => existsSync(join(folder, 'data', name));
   // A base backup writes `backup_label` first and `pg_control` last. Patroni does not redo an incomplete one,
@@ -45,7 +45,7 @@ export async function postgresNode(
     async check() {
       const role = await postgresRoleOf(pool, layout, order.index);
       if (role !== 'primary' || hasDatabases) return role;
-      endBootstrap(order.dataFolder);
+      endPostgresBootstrap(order.dataFolder);
       const { rows } = await pool.query('SELECT datname FROM pg_database');
       for (const missing of order.databases.filter(
         (each) => !rows.some(({ datname }) => datname === each),
@@ -59,7 +59,7 @@ export async function postgresNode(
 }
 
 export function connectToPostgresNode(
-  { postgres, password }: EngineLayout,
+  { postgres, password }: DatabaseClusterLayout,
   index: number,
   database = 'postgres',
 ): pg.Pool {
@@ -78,9 +78,9 @@ export function connectToPostgresNode(
  */
 export async function postgresRoleOf(
   pool: pg.Pool,
-  layout: EngineLayout,
+  layout: DatabaseClusterLayout,
   index: number,
-): ReturnType<EngineNode['check']> {
+): ReturnType<DatabaseNodeSpec['check']> {
   const { rows } = await pool.query(`SELECT CASE
     WHEN pg_is_in_recovery() THEN (SELECT 'replica' FROM pg_stat_wal_receiver WHERE status = 'streaming')
     ELSE (SELECT 'primary' FROM pg_stat_replication WHERE sync_state = 'sync' LIMIT 1) END AS role`);
@@ -94,8 +94,8 @@ export async function postgresRoleOf(
 }
 
 function patroniConfig(
-  { index, programs }: NodeRunnerConfig,
-  { postgres, etcd, password }: EngineLayout,
+  { index, programs }: DatabaseNodeRunnerConfig,
+  { postgres, etcd, password }: DatabaseClusterLayout,
   folder: string,
 ): object {
   const own = must(postgres[index], 'a PostgreSQL node');
@@ -103,7 +103,7 @@ function patroniConfig(
   const listen = (port: number): object => ({ listen: at(port), connect_address: at(port) });
   return {
     scope,
-    name: nodeName('postgres', index),
+    name: databaseNodeName('postgres', index),
     log: { dir: folder, file_num: 1, file_size: 5_000_000 },
     restapi: { ...listen(own.api), authentication: { username: 'patroni', password } },
     etcd3: { hosts: etcd.map(({ port }) => at(port)), username: 'root', password },

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { chooseEngineAccount, type EngineAccount } from './account.ts';
+import { chooseDatabaseOsAccount, type DatabaseOsAccount } from './account.ts';
 import { findProgram } from './programs.ts';
 
 /** A throwaway server that listens only on a Unix socket in a folder of its own. */
-export interface PrivateServer {
+export interface TemporaryDatabaseServer {
   /** A URL for PostgreSQL, and the socket's path for Redis. */
   readonly address: string;
   stop(): Promise<void>;
@@ -39,13 +39,13 @@ const makeFolder = (name: string): string =>
 const environment = (): NodeJS.ProcessEnv => ({ PATH: process.env.PATH, LC_ALL: 'C' });
 
 /** Resolves to undefined if PostgreSQL is not installed. */
-export async function startPrivatePostgres(): Promise<PrivateServer | undefined> {
+export async function startTemporaryPostgres(): Promise<TemporaryDatabaseServer | undefined> {
   const initdb = findProgram('initdb', process.env.PATH ?? '');
   if (initdb === undefined) return undefined;
 
   const folder = makeFolder('postgres');
   try {
-    const account = chooseEngineAccount([initdb, dirname(folder)]);
+    const account = chooseDatabaseOsAccount([initdb, dirname(folder)]);
     if (account.owner !== undefined) chownSync(folder, account.owner.uid, account.owner.gid);
 
     const locale = process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8';
@@ -87,7 +87,7 @@ export async function startPrivatePostgres(): Promise<PrivateServer | undefined>
 }
 
 /** Resolves to undefined if Redis is not installed. */
-export async function startPrivateRedis(): Promise<PrivateServer | undefined> {
+export async function startTemporaryRedis(): Promise<TemporaryDatabaseServer | undefined> {
   const path = process.env.PATH ?? '';
   const server = findProgram('redis-server', path) ?? findProgram('valkey-server', path);
   if (server === undefined) return undefined;
@@ -113,7 +113,7 @@ function supervise(
   folder: string,
   signal: string,
   command: readonly string[],
-  { owner, prefix }: EngineAccount,
+  { owner, prefix }: DatabaseOsAccount,
 ): Promise<() => Promise<void>> {
   const args = ['-c', supervisor, folder, signal, ...prefix, ...command];
   const child = spawn('/bin/sh', args, { ...owner, cwd: folder, env: environment(), detached: true });

@@ -5,7 +5,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { EngineName } from '../topology/index.ts';
 
 /** Absolute paths. Those of an engine that is not needed are empty. */
-export interface EnginePrograms {
+export interface DatabaseExecutablePaths {
   readonly postgresFolder: string;
   readonly patroni: string;
   readonly etcd: string;
@@ -13,7 +13,10 @@ export interface EnginePrograms {
 }
 
 /** Finds the programs of these engines. Throws one `failed_precondition` that names all that are missing. */
-export function findEnginePrograms(engines: readonly EngineName[], path: string): EnginePrograms {
+export function findDatabaseExecutables(
+  engines: readonly EngineName[],
+  path: string,
+): DatabaseExecutablePaths {
   if (process.platform === 'win32') {
     throw new HoldfastError('failed_precondition', '--engines does not run on Windows. Use WSL.');
   }

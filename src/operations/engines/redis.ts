@@ -2,18 +2,18 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { createClient } from 'redis';
 import { must } from '../../foundation/std/index.ts';
-import { type EngineLayout, loopback } from './layout.ts';
+import { type DatabaseClusterLayout, loopback } from './layout.ts';
 import { limits } from './limits.ts';
-import type { EngineNode, NodeRunnerConfig } from './node.ts';
+import type { DatabaseNodeRunnerConfig, DatabaseNodeSpec } from './node.ts';
 
 const slotCount = 16_384;
 
 /** One node of the Redis Cluster. */
 export function redisNode(
-  { index, programs }: NodeRunnerConfig,
-  layout: EngineLayout,
+  { index, programs }: DatabaseNodeRunnerConfig,
+  layout: DatabaseClusterLayout,
   folder: string,
-): EngineNode {
+): DatabaseNodeSpec {
   const settings = {
     bind: loopback,
     port: must(layout.redis[index], 'a Redis node').port,
@@ -46,9 +46,9 @@ export function redisNode(
  * also connected to its primary.
  */
 export async function redisRole(
-  { redis, password }: EngineLayout,
+  { redis, password }: DatabaseClusterLayout,
   index: number,
-): ReturnType<EngineNode['check']> {
+): ReturnType<DatabaseNodeSpec['check']> {
   const { port } = must(redis[index], 'a Redis node');
   const socket = { host: loopback, port, socketTimeout: limits.connectTimeoutMs };
   const client = createClient({ password, socket: { ...socket, reconnectStrategy: false } });
@@ -67,7 +67,7 @@ export async function redisRole(
  * Returns the state file of a Redis Cluster that is already formed, which avoids a creation step that could
  * be interrupted.
  */
-function clusterState({ redis }: EngineLayout, own: number): string {
+function clusterState({ redis }: DatabaseClusterLayout, own: number): string {
   const primaries = redis.length / 2;
   const idOf = (index: number): string =>
     createHash('sha1').update(String(redis[index]?.port)).digest('hex');

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { limits } from './limits.ts';
-import { foldersDownTo, type ReleaseRoots, readManifest } from './packages.ts';
+import { ancestorFoldersOf, type ReleaseRootFolders, readManifest } from './packages.ts';
 
 /** Returns a warning if the old release needs a package that the new one lacks or has in another version. */
-export function describeChangedDependencies(roots: ReleaseRoots): string | undefined {
+export function describeChangedDependencies(roots: ReleaseRootFolders): string | undefined {
   const { copy, current, folder, projectPath } = roots;
   const before = dependenciesOf(copy, projectPath);
   const after = dependenciesOf(current, projectPath);
@@ -33,7 +33,7 @@ interface Dependency {
 }
 
 function dependenciesOf(root: string, projectPath: string): Map<string, Dependency> {
-  const folders = foldersDownTo(projectPath).map((path) => join(root, path));
+  const folders = ancestorFoldersOf(projectPath).map((path) => join(root, path));
   const locks = folders.map((folder) => readManifest(folder, 'package-lock.json').packages);
   const lock = locks.findLast((packages) => packages !== undefined);
 

@@ -11,7 +11,7 @@ import {
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 
 /** The roots of both releases, which correspond to each other. */
-export interface ReleaseRoots {
+export interface ReleaseRootFolders {
   readonly copy: string;
   readonly current: string;
   /** The folder that was copied, unless the release is a git revision. */
@@ -26,16 +26,18 @@ export interface ReleaseRoots {
  */
 const sharedPackage = /^(holdfast|zod|kysely|fastify|undici|pg|jose|ws|@bufbuild.*|@connectrpc.*)$/;
 
-export function linkPackages(roots: ReleaseRoots): void {
+export function linkPackages(roots: ReleaseRootFolders): void {
   const { copy, current, projectPath } = roots;
 
   // A workspace that the project imports may have packages of its own.
-  const pending = new Set(foldersDownTo(projectPath));
+  const pending = new Set(ancestorFoldersOf(projectPath));
   for (const path of pending) {
     for (const workspace of linkFolder(roots, path)) pending.add(workspace);
   }
 
-  const above = foldersDownTo(dirname(current)).findLast((each) => existsSync(join(each, 'node_modules')));
+  const above = ancestorFoldersOf(dirname(current)).findLast((each) =>
+    existsSync(join(each, 'node_modules')),
+  );
   if (above !== undefined) link(join(above, 'node_modules'), join(dirname(copy), 'node_modules'));
 
   // In a clone of Holdfast, `holdfast` resolves to the project itself.
@@ -46,7 +48,7 @@ export function linkPackages(roots: ReleaseRoots): void {
 }
 
 /** Fills one `node_modules`, and returns the paths of the workspaces in it. */
-function linkFolder({ copy, current, folder }: ReleaseRoots, path: string): string[] {
+function linkFolder({ copy, current, folder }: ReleaseRootFolders, path: string): string[] {
   const own = folder === undefined ? [] : installedIn(folder, path);
   const packages = new Map([
     ...installedIn(current, path),
@@ -94,9 +96,9 @@ function link(target: string, path: string): void {
 }
 
 /** Returns every folder on the way to a path: `.`, `a` and `a/b` for `a/b`. */
-export function foldersDownTo(path: string): string[] {
+export function ancestorFoldersOf(path: string): string[] {
   const parent = dirname(path);
-  return parent === path || path === '' ? [path || '.'] : [...foldersDownTo(parent), path];
+  return parent === path || path === '' ? [path || '.'] : [...ancestorFoldersOf(parent), path];
 }
 
 interface Manifest {

@@ -5,7 +5,7 @@ import type { Api } from '../../application/api/index.ts';
 import type { ServiceDefinition } from '../../application/service/index.ts';
 import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
 import {
-  readCallFiles,
+  readRequestSourceFiles,
   type SimulatedProgram,
   type SimulationPlan,
   simulatedDatabaseUrl,
@@ -22,16 +22,16 @@ import {
 } from '../topology/index.ts';
 import {
   checkPrograms,
+  databaseSchemaSourcesOf,
   type NodeCommand,
   type ProgramOptions,
   parseNodeCommand,
-  requestSourceFilesOf,
-  schemaSourcesOf,
+  requestDefinitionFilesOf,
   simulatedRedisUrl,
-  standaloneProgram,
+  simulatedStandaloneProgram,
 } from './programs.ts';
 
-export interface SystemOptions {
+export interface SimulatedSystemOptions {
   /**
    * The services, each as its definition or as the path of a module whose default export it is. An instance
    * of a module has variables of its own, and loses them in a crash.
@@ -57,7 +57,7 @@ export interface SystemOptions {
   readonly redis?: boolean | undefined;
 }
 
-interface PlanOptions extends SystemOptions {
+interface PlanOptions extends SimulatedSystemOptions {
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   readonly without?: readonly string[] | undefined;
 }
@@ -132,7 +132,7 @@ export async function planSimulation(
       ...(file !== undefined && environmentOf(spec, { ...settings, environment: {} })),
       ...options.env,
     };
-    return standaloneProgram(start, { ...spec, env, servicePort, dataFolder });
+    return simulatedStandaloneProgram(start, { ...spec, env, servicePort, dataFolder });
   });
 
   const firstOf = (name: string): SimulatedProgram =>
@@ -143,15 +143,18 @@ export async function planSimulation(
     clusterKey,
     dataFolder,
     apis,
-    routed: routedServices({ ...topology, processes: specs }),
-    schemas: [...starts].flatMap(([name, start]) => schemaSourcesOf(start, firstOf(name))),
-    calls: await readCallFiles([...starts].flatMap(([name, start]) => requestSourceFilesOf(name, start))),
+    routed: gatewayRoutedServiceNames({ ...topology, processes: specs }),
+    schemas: [...starts].flatMap(([name, start]) => databaseSchemaSourcesOf(start, firstOf(name))),
+    calls: await readRequestSourceFiles(
+      [...starts].flatMap(([name, start]) => requestDefinitionFilesOf(name, start)),
+    ),
     startServer,
   };
 }
 
 const startServer: SimulationPlan['startServer'] = async (kind) => {
-  const { startPrivatePostgres, startPrivateRedis } = await import('../engines/index.ts');
+  const { startTemporaryPostgres: startPrivatePostgres, startTemporaryRedis: startPrivateRedis } =
+    await import('../engines/index.ts');
   return kind === 'postgres' ? startPrivatePostgres() : startPrivateRedis();
 };
 
@@ -231,7 +234,7 @@ function envFileBeside(configFile: string): object {
 }
 
 /** The services whose public operations the gateway has routes for. */
-export function routedServices({ systems, processes }: Topology): string[] {
+export function gatewayRoutedServiceNames({ systems, processes }: Topology): string[] {
   const hasGateway = processes.some(({ role }) => role === 'gateway');
   return hasGateway ? systems.flatMap(({ apis = [] }) => apis.map(({ name }) => name)) : [];
 }

@@ -5,8 +5,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import {
-  type CallFile,
   nodeCommandsOf,
+  type RequestSourceFile,
   type SchemaSource,
   type SimulatedProgram,
 } from '../../verification/simulate/index.ts';
@@ -125,13 +125,16 @@ function environmentFor(name: string, start: NodeCommand, given: Environment): E
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== undefined));
 }
 
-export interface ProgramPlacement
+export interface SimulatedProgramPlacement
   extends Pick<SimulatedProgram, 'service' | 'instance' | 'port' | 'env' | 'args'> {
   readonly servicePort: number;
   readonly dataFolder: string;
 }
 
-export function standaloneProgram(start: NodeCommand, placement: ProgramPlacement): SimulatedProgram {
+export function simulatedStandaloneProgram(
+  start: NodeCommand,
+  placement: SimulatedProgramPlacement,
+): SimulatedProgram {
   const { service, instance, port, servicePort, dataFolder } = placement;
   const mainFile = mainFileOf(service, start);
   const workingFolder = pathIn(start, '.');
@@ -160,14 +163,17 @@ export function standaloneProgram(start: NodeCommand, placement: ProgramPlacemen
   };
 }
 
-export function requestSourceFilesOf(service: string, start: NodeCommand): CallFile[] {
+export function requestDefinitionFilesOf(service: string, start: NodeCommand): RequestSourceFile[] {
   return (['openapi', 'requests'] as const).flatMap((kind) => {
     const given = start[kind];
     return given === undefined ? [] : [{ kind, service, file: pathIn(start, given) }];
   });
 }
 
-export function schemaSourcesOf(start: NodeCommand, { service, env }: SimulatedProgram): SchemaSource[] {
+export function databaseSchemaSourcesOf(
+  start: NodeCommand,
+  { service, env }: SimulatedProgram,
+): SchemaSource[] {
   const { migrate: command, schema, database = service } = start;
   if (command === undefined && schema === undefined) return [];
   const sqlFile = schema === undefined ? undefined : pathIn(start, schema);

@@ -15,10 +15,10 @@ import {
   SimulationFailure,
   virtualizeNodeAndPlatform,
 } from '../../verification/simulate/index.ts';
-import { planSimulation, type SystemOptions } from './plan.ts';
+import { planSimulation, type SimulatedSystemOptions } from './plan.ts';
 import { rolloutPlanOf } from './rollout-plan.ts';
 
-export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, SystemOptions {
+export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, SimulatedSystemOptions {
   /** How many random seeds to run; 100 by default. With 0, the scenario is only explored. */
   readonly seeds?: number | undefined;
   /** The first seed; 1 by default. Given without `seeds`, it is the only one. */

@@ -144,7 +144,7 @@ function withApp(config: AnyConfig): ExpandedConfig {
     health: service.command === undefined ? '/health' : service.health,
   }));
   const startClients = async (context: DrillContext): Promise<Clients> =>
-    (await import('./health-drill.ts')).startHealthClients(probes, context);
+    (await import('./health-drill.ts')).startHealthProbeClients(probes, context);
 
   const app: System = {
     name,

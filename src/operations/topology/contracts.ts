@@ -4,7 +4,7 @@ import { contractHeaders } from './contract-headers.ts';
 import type { Route } from './gateway.ts';
 
 /** Returns the contracts that a system's services name. */
-export function apisOf({ services }: System): Api[] {
+export function apiContractsOfSystem({ services }: System): Api[] {
   return Object.values(services).flatMap(({ api }) => api ?? []);
 }
 
@@ -44,7 +44,7 @@ export function withContractRoutes(system: System): System {
       else routes[index] = { ...route, ...routes[index] } as Route;
     }
   }
-  return apisOf(system).length === 0 ? system : { ...system, routes };
+  return apiContractsOfSystem(system).length === 0 ? system : { ...system, routes };
 }
 
 /** Returns undefined for a write that declares nothing, so that the policy or the method decides. */

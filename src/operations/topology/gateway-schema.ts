@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { GatewayConfig } from './gateway.ts';
 import { limits } from './limits.ts';
 import type { Problem } from './problem.ts';
-import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
+import { authProblems, routeProblems, staticPageConfigProblems } from './route-problems.ts';
 import {
   booleanSchema,
   boundedNumberSchema,
@@ -252,7 +252,7 @@ const peer = schemaFromPredicate<string>('an address or a CIDR such as "10.0.0.0
   type: 'string',
 });
 
-export const gatewaySettingsShape = {
+export const gatewaySettingsSchemaFields = {
   defaults: may(
     'what routes require unless they say otherwise',
     objectSchema('an object of what routes require', terms),
@@ -271,7 +271,7 @@ export const gatewayConfigSchema = objectSchema('an object { routes }, or a list
   $schema: z.string().optional(),
   routes: listSchema('routes', routeSchema, limits.routesMax),
   pages: may('web pages that the gateway itself has the files of', pagesSchema),
-  ...gatewaySettingsShape,
+  ...gatewaySettingsSchemaFields,
   trustedPeers: trustedPeersSchema,
 });
 
@@ -285,7 +285,7 @@ export function gatewayProblems(value: unknown): Problem[] {
   return [
     ...authProblems(config.auth, []),
     ...routeProblems(placed, config),
-    ...pageProblems(placedPages, config.routes),
+    ...staticPageConfigProblems(placedPages, config.routes),
   ];
 }
 

@@ -15,7 +15,7 @@ export interface HealthProbeTarget {
  * The drill clients of an application that brings none: they request each service's health path through the
  * gateway. That shows whether the services stay reachable, and nothing about their data.
  */
-export async function startHealthClients(
+export async function startHealthProbeClients(
   probes: readonly HealthProbeTarget[],
   context: DrillContext,
 ): Promise<Clients> {

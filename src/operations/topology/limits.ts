@@ -63,7 +63,7 @@ export const reservedSystems: readonly string[] = [
 ];
 
 /** Options that `holdfast load` defines itself. */
-export const reservedOptions: readonly string[] = ['config', 'data', 'help'];
+export const reservedLoadCommandOptions: readonly string[] = ['config', 'data', 'help'];
 
 /** Variables that `up` sets from the topology, each with the field that decides it. */
 export const reservedEnvironment: Readonly<Record<string, string>> = {

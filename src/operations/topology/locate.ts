@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { AnyNode, ImportDeclaration, Property } from 'acorn';
-import { findSource } from '../../foundation/typescript/index.ts';
+import { resolveSourceFile } from '../../foundation/typescript/index.ts';
 import { limits } from './limits.ts';
 import type { ConfigPath } from './problem.ts';
 import { readSource, type SourceFile, type SourcePosition, startPositionOf } from './syntax-tree.ts';
@@ -124,7 +124,7 @@ function imported(source: SourceFile, node: ImportDeclaration, name: string): Sp
 }
 
 function fileOf(from: string, specifier: string): string | undefined {
-  const source = findSource(specifier, from);
+  const source = resolveSourceFile(specifier, from);
   if (source !== undefined) return source;
   if (specifier.startsWith('file:')) return fileURLToPath(specifier);
   try {

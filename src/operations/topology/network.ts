@@ -35,12 +35,12 @@ const host = schemaFromPredicate<string>('an IP address such as "0.0.0.0"', (val
 }).optional();
 const path = textPatternSchema('the path of a PEM file', /^[^\0\r\n]+$/);
 
-export const gatewayNetworkShape = {
+export const gatewayNetworkSchemaFields = {
   host,
   tls: objectSchema('an object { cert, key }', { cert: path, key: path }).optional(),
 };
 
-export const clusterNetworkShape = {
+export const clusterNetworkSchemaFields = {
   host,
   tls: objectSchema('an object { cert, key, ca }', { cert: path, key: path, ca: path }).optional(),
   serviceIdentity: booleanSchema.optional(),

@@ -2,11 +2,11 @@ import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { type AnyConfig, expandAppConfig } from './app.ts';
 import type { Config } from './config.ts';
-import { apisOf } from './contracts.ts';
+import { apiContractsOfSystem } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
 import { layOutServices, portClashes } from './layout.ts';
 import { type ConfigPath, type Problem, pathText } from './problem.ts';
-import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
+import { authProblems, routeProblems, staticPageConfigProblems } from './route-problems.ts';
 import { configShapeProblems } from './schema.ts';
 import type { ResolvedSystem, Topology } from './topology.ts';
 
@@ -81,7 +81,7 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
 
 function resolvedSystem(system: Config['systems'][number]): ResolvedSystem {
   const { name, summary, services, commands = [], load, drill, scenario, demo, try: tries = [] } = system;
-  const apis = apisOf(system);
+  const apis = apiContractsOfSystem(system);
   return {
     name,
     summary,
@@ -236,7 +236,7 @@ function gatewayRouteProblems(config: Config): Problem[] {
     ...settings.flatMap((each) => authProblems(each.settings.auth, each.at)),
     ...(isAmbiguous ? [{ path: [...second.at, 'auth'], message }] : []),
     ...routeProblems(placed, gateway),
-    ...pageProblems(pages, gateway.routes),
+    ...staticPageConfigProblems(pages, gateway.routes),
   ];
 }
 

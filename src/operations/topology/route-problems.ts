@@ -31,7 +31,7 @@ export function* routeProblems(
 }
 
 /** Finds pages whose path is already in use. */
-export function* pageProblems(
+export function* staticPageConfigProblems(
   pages: readonly { readonly page: Page; readonly at: ConfigPath }[],
   routes: readonly Route[],
 ): Iterable<Problem> {

@@ -1,16 +1,21 @@
 import * as z from 'zod';
 import { type AnyConfig, isAppService } from './app.ts';
-import { gatewaySettingsShape, pagesSchema, routeSchema, trustedPeersSchema } from './gateway-schema.ts';
+import {
+  gatewaySettingsSchemaFields,
+  pagesSchema,
+  routeSchema,
+  trustedPeersSchema,
+} from './gateway-schema.ts';
 import {
   limits,
   reservedEnvironment,
-  reservedOptions,
+  reservedLoadCommandOptions,
   reservedServices,
   reservedSystems,
 } from './limits.ts';
-import { clusterNetworkShape, gatewayNetworkShape } from './network.ts';
+import { clusterNetworkSchemaFields, gatewayNetworkSchemaFields } from './network.ts';
 import { describeValue, type Problem } from './problem.ts';
-import { serveShape } from './serve.ts';
+import { serveConfigSchema } from './serve.ts';
 import {
   booleanSchema,
   listSchema,
@@ -109,7 +114,7 @@ const option = schemaFromPredicate<readonly [string, string]>(
     value.length === 2 &&
     value.every((each) => typeof each === 'string' && /^[^\0\r\n]+$/.test(each)) &&
     flagsPattern.test(value[0]),
-).refine(([flags]) => !reservedOptions.includes(flagsPattern.exec(flags)?.[1] ?? ''), {
+).refine(([flags]) => !reservedLoadCommandOptions.includes(flagsPattern.exec(flags)?.[1] ?? ''), {
   error: ({ input }: ValidationIssue) =>
     `${describeValue((input as readonly string[])[0])} is an option of holdfast itself`,
 });
@@ -163,7 +168,7 @@ const system = objectSchema('a system made by defineSystem', {
   ),
   routes: listSchema('routes', routeSchema, limits.routesMax).optional(),
   pages: pagesSchema.optional(),
-  gateway: objectSchema('an object { defaults, services, auth }', gatewaySettingsShape).optional(),
+  gateway: objectSchema('an object { defaults, services, auth }', gatewaySettingsSchemaFields).optional(),
   commands: listSchema('commands', command, limits.commandsMax).optional(),
   load: load.optional(),
   drill: drill.optional(),
@@ -182,9 +187,9 @@ const server = objectSchema('an object { port } or false', serverShape);
 const gateway = objectSchema('an object { port } or false', {
   ...serverShape,
   zone: zone.optional(),
-  ...gatewaySettingsShape,
+  ...gatewaySettingsSchemaFields,
   trustedPeers: trustedPeersSchema,
-  ...gatewayNetworkShape,
+  ...gatewayNetworkSchemaFields,
 });
 
 const moduleService = objectSchema('a service { module }', {
@@ -222,10 +227,10 @@ const config = objectSchema('an object made by defineConfig', {
   gateway: gateway.or(z.literal(false)).optional(),
   collector: server.or(z.literal(false)).optional(),
   console: server.or(z.literal(false)).optional(),
-  serve: serveShape,
+  serve: serveConfigSchema,
   faults: booleanSchema.optional(),
   production: booleanSchema.optional(),
-  ...clusterNetworkShape,
+  ...clusterNetworkSchemaFields,
 });
 
 /** Returns everything that is wrong with the shape of a config. */

@@ -26,7 +26,7 @@ const urls = schemaFromPredicate<Urls>(
   },
 );
 
-export const serveShape = objectSchema('an object { url, separate }', {
+export const serveConfigSchema = objectSchema('an object { url, separate }', {
   url: urls,
   separate: recordSchema('URLs by service', z.string(), urls),
 }).optional();

@@ -2,7 +2,7 @@ import type { Meter } from '../../foundation/telemetry/index.ts';
 import type { IntakeCounters } from './intake.ts';
 import { otlpSignals } from './otlp/decode.ts';
 import type { LogShipper } from './shipping/shipper.ts';
-import { collectorStatusOf, type StatusSources } from './status.ts';
+import { type CollectorStatusDependencies, collectorStatusOf } from './status.ts';
 
 const about = (name: string, unit: string, description: string) => ({
   name: `holdfast.collector.${name}`,
@@ -11,7 +11,7 @@ const about = (name: string, unit: string, description: string) => ({
 });
 
 /** Registers the collector's own metrics, which are the counters of `/v1/status`. */
-export function registerCollectorMetrics(meter: Meter, parts: StatusSources): void {
+export function registerCollectorMetrics(meter: Meter, parts: CollectorStatusDependencies): void {
   const { intake, lost, forwarder, shippers } = parts;
   const countOutcomes = (
     metric: ReturnType<typeof about>,

@@ -59,7 +59,7 @@ export interface MetricSeries {
   readonly fields: string;
 }
 
-export interface PointRecord {
+export interface MetricPointRecord {
   readonly series: MetricSeries;
   readonly timeMs: number;
   /** The start time of the count, or 0 if it is not given. */
@@ -78,7 +78,7 @@ export interface TelemetryBatch {
   readonly key?: string | undefined;
   readonly logs: readonly LogRecord[];
   readonly spans: readonly SpanRecord[];
-  readonly points: readonly PointRecord[];
+  readonly points: readonly MetricPointRecord[];
   readonly refused: RejectionCounts;
 }
 

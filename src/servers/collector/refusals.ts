@@ -44,7 +44,7 @@ export class RejectionCounts {
 }
 
 /** Returns why a timestamp is rejected, or undefined if it is valid. */
-export function timestampRefusal(timeMs: number, nowMs: number): RejectionReason | undefined {
+export function timestampRejectionReason(timeMs: number, nowMs: number): RejectionReason | undefined {
   if (timeMs <= 0) return 'no-time';
   if (timeMs > nowMs + limits.aheadMs) return 'future';
   return timeMs < nowMs - limits.behindMs ? 'ancient' : undefined;

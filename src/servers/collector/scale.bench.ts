@@ -1,4 +1,4 @@
-import { measureScale } from './testing/scale.ts';
+import { runCollectorLoadTest } from './testing/scale.ts';
 
 /** `scale.bench.ts <records>` prints the measurements as JSON. */
-console.log(JSON.stringify(await measureScale(Number(process.argv[2]))));
+console.log(JSON.stringify(await runCollectorLoadTest(Number(process.argv[2]))));

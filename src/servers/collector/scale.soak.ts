@@ -1,5 +1,5 @@
 import { expect, inject, it } from 'vitest';
-import { measureScale } from './testing/scale.ts';
+import { runCollectorLoadTest } from './testing/scale.ts';
 
 const records = inject('isFull') ? 5_000_000 : 500_000;
 
@@ -9,7 +9,7 @@ const timeout = 45 * 60_000;
 it(`${records} log records: none is lost, and each search takes less than a second`, {
   timeout,
 }, async () => {
-  const figures = await measureScale(records);
+  const figures = await runCollectorLoadTest(records);
   console.log(figures);
   expect(figures.lost).toBe(0);
   for (const { what, found, pageMs } of figures.searches) {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RawConnection } from '../../application/service/testing/index.ts';
 import { type CollectorUnderTest, clusterKey, startCollector } from './testing/collector.ts';
-import { logsRequest, nanoseconds, tracesRequest } from './testing/messages.ts';
+import { logsRequest, msToNanoseconds, tracesRequest } from './testing/messages.ts';
 
 let collector: CollectorUnderTest;
 
@@ -73,8 +73,8 @@ it('filters traces by each criterion, and returns all spans of a trace', async (
     parentSpanId: parent === 0 ? Buffer.alloc(0) : Buffer.alloc(8, parent),
     name,
     kind: 2,
-    startTimeUnixNano: nanoseconds(now + startMs) + 500_000n,
-    endTimeUnixNano: nanoseconds(now + startMs + durationMs) + 500_000n,
+    startTimeUnixNano: msToNanoseconds(now + startMs) + 500_000n,
+    endTimeUnixNano: msToNanoseconds(now + startMs + durationMs) + 500_000n,
   });
   const failed = { ...span(3, 2, 'take stock', 4, 2), status: { code: 2, message: 'none left' } };
   const stock = { 'service.name': 'stock', 'service.instance.id': 'stock-1' };
@@ -133,8 +133,8 @@ it('skips no trace from page to page', async () => {
     traceId: Buffer.alloc(16, 0xa0 + (index % 4) * 0x10),
     spanId: Buffer.alloc(8, index + 1),
     name: 'paged',
-    startTimeUnixNano: nanoseconds(startMs + afterMs),
-    endTimeUnixNano: nanoseconds(startMs + afterMs),
+    startTimeUnixNano: msToNanoseconds(startMs + afterMs),
+    endTimeUnixNano: msToNanoseconds(startMs + afterMs),
   }));
   await collector.send('traces', tracesRequest(spans));
   const pages: string[] = [];

@@ -7,7 +7,7 @@ import { registerCollectorMetrics } from './metrics.ts';
 import { addOtlpRoutes } from './otlp/routes.ts';
 import { lockTelemetryFolder } from './place.ts';
 import { addQueryRoutes } from './query/routes.ts';
-import type { QueryRequest, UnreadableSliceNotice } from './query/thread.ts';
+import type { QueryRequest, UnreadableTelemetryFileNotice } from './query/thread.ts';
 import { collectorSettings } from './settings.ts';
 import { collectorStatusOf } from './status.ts';
 import type { TelemetryStoreNotice, TelemetryStoreOptions, TelemetryStoreRequest } from './store/thread.ts';
@@ -37,7 +37,7 @@ export function collectorService({
       const { forward, shipping, bytesMax, ageMaxMs } = collectorSettings(env.variables);
       const place = await lockTelemetryFolder(context);
       const { folder } = place;
-      const reader = new WorkerThreadClient<QueryRequest, UnreadableSliceNotice>(
+      const reader = new WorkerThreadClient<QueryRequest, UnreadableTelemetryFileNotice>(
         new URL('./query/main.ts', import.meta.url),
         { folder },
         ({ startMs, error }) =>

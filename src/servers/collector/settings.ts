@@ -7,11 +7,11 @@ export interface CollectorSettings {
   readonly bytesMax: number;
   readonly ageMaxMs: number;
   /** Undefined if forwarding is off. */
-  readonly forward: ForwardSettings | undefined;
+  readonly forward: OtlpForwardingSettings | undefined;
   readonly shipping: readonly ShippingSettings[];
 }
 
-export interface ForwardSettings {
+export interface OtlpForwardingSettings {
   /** An OTLP/HTTP backend's base address, without `/v1/logs`. */
   readonly endpoint: string;
   readonly headers: Readonly<Record<string, string>>;

@@ -1,11 +1,11 @@
 import type { TelemetryForwarder } from './forward/forwarder.ts';
 import type { TelemetryIntake } from './intake.ts';
 import type { LogShipper } from './shipping/shipper.ts';
-import { listSliceStarts, sliceBytesOf } from './store/folder.ts';
+import { listTelemetryFileStartTimes, telemetryFileSizeBytes } from './store/folder.ts';
 import type { DropReason } from './store/writer.ts';
 
 /** The parts of the collector that its status and its metrics describe. */
-export interface StatusSources {
+export interface CollectorStatusDependencies {
   readonly folder: string;
   readonly bytesMax: number;
   /** The number of removed files by reason, and the number abandoned as corrupt. */
@@ -16,9 +16,16 @@ export interface StatusSources {
 }
 
 /** Returns the collector's contents and losses, with their reasons, counted since the process started. */
-export function collectorStatusOf({ folder, bytesMax, lost, intake, forwarder, shippers }: StatusSources) {
-  const slices = listSliceStarts(folder);
-  const bytes = slices.reduce((total, startMs) => total + sliceBytesOf(folder, startMs), 0);
+export function collectorStatusOf({
+  folder,
+  bytesMax,
+  lost,
+  intake,
+  forwarder,
+  shippers,
+}: CollectorStatusDependencies) {
+  const slices = listTelemetryFileStartTimes(folder);
+  const bytes = slices.reduce((total, startMs) => total + telemetryFileSizeBytes(folder, startMs), 0);
   const { damaged, ...dropped } = lost;
   const shipping = shippers.map(({ kind, tally, lagMs, error }) => [kind, { ...tally, lagMs, error }]);
   return {

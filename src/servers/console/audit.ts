@@ -9,7 +9,7 @@ import { limits } from './limits.ts';
  * Records an action such as `kill toystore-order-3`, the client's address, and the outcome of `work` or why
  * it was refused. It passes the result of `work` on.
  */
-export type AuditAction = <Body>(
+export type AuditLogRecorder = <Body>(
   action: string,
   from: string,
   work: Promise<Body>,
@@ -17,7 +17,11 @@ export type AuditAction = <Body>(
 ) => Promise<Body>;
 
 /** Records actions in the log, and in `actions.log` in the data folder. */
-export function createAudit(folder: string | undefined, log: Logger, clock: Clock): AuditAction {
+export function createAuditLogRecorder(
+  folder: string | undefined,
+  log: Logger,
+  clock: Clock,
+): AuditLogRecorder {
   return async (action, from, work, outcomeOf = () => 'accepted') => {
     const outcome = await work.then(outcomeOf, (error: unknown) => `refused: ${describeError(error)}`);
     const entry = { action, outcome, from };

@@ -3,13 +3,14 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   type ClusterAddresses,
   type ProcessList,
+  type RunningSystemList,
   registeredProcesses,
-  type SystemList,
 } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 import type { ConsoleBackend } from './platform.ts';
 
-export const readOnlyText = 'This console is read-only: Compose or Kubernetes runs the processes it shows.';
+export const consoleReadOnlyMessage =
+  'This console is read-only: Compose or Kubernetes runs the processes it shows.';
 
 type Listing = Pick<ProcessList, 'processes' | 'events'>;
 
@@ -18,7 +19,7 @@ type Listing = Pick<ProcessList, 'processes' | 'events'>;
  * read-only.
  */
 export function deploymentBackend(place: ClusterAddresses, clock: Clock): ConsoleBackend {
-  const refuse = () => Promise.reject(new HoldfastError('permission_denied', readOnlyText));
+  const refuse = () => Promise.reject(new HoldfastError('permission_denied', consoleReadOnlyMessage));
   let last: { readonly atMs: number; readonly listing: Promise<Listing> } | undefined;
   return {
     processes() {
@@ -29,7 +30,7 @@ export function deploymentBackend(place: ClusterAddresses, clock: Clock): Consol
       }
       return last.listing;
     },
-    systems: async (): Promise<SystemList> => ({ systems: [], refusal: readOnlyText }),
+    systems: async (): Promise<RunningSystemList> => ({ systems: [], refusal: consoleReadOnlyMessage }),
     act: refuse,
     startDrill: refuse,
     stopDrill: refuse,

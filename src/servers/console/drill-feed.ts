@@ -2,12 +2,12 @@ import type { Clock, Timer } from '../../foundation/host/index.ts';
 import type { DrillEvent } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 import type { ConsoleBackend } from './platform.ts';
-import type { StreamEvents } from './wire.ts';
+import type { ConsoleStreamEvents } from './wire.ts';
 
 export interface DrillFeedOptions {
   readonly platform: ConsoleBackend;
   readonly clock: Clock;
-  readonly onEvent: (update: StreamEvents['drill']) => void;
+  readonly onEvent: (update: ConsoleStreamEvents['drill']) => void;
 }
 
 /** The events of the current or last drill, whichever client started it. */

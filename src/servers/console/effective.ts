@@ -4,7 +4,7 @@ import type { GatewayState } from '../gateway/state.ts';
 import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 
 /** The effective settings of a service, as each of its instances reports them. */
-export interface EffectiveConfig {
+export interface EffectiveServiceConfig {
   readonly instances: InstanceResponses<Settings>;
   /** Its routes; null for every service but the gateway. */
   readonly gateway: GatewayState | null;
@@ -15,6 +15,6 @@ export function addEffectiveConfigRoute(app: FastifyInstance, client: InstanceCl
     const instances = await client.each<Settings>(service, '/_holdfast/settings');
     const gateway =
       service === 'gateway' ? await client.first<GatewayState>(service, '/_holdfast/gateway') : null;
-    return { instances, gateway: gateway ?? null } satisfies EffectiveConfig;
+    return { instances, gateway: gateway ?? null } satisfies EffectiveServiceConfig;
   });
 }

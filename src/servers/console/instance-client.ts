@@ -1,7 +1,7 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { isProcessRowRunning, type ProcessRow, requestJson } from '../../operations/control/index.ts';
 import { servicesReportingMetric } from './core/services.ts';
-import { readOnlyText } from './deployed.ts';
+import { consoleReadOnlyMessage } from './deployed.ts';
 import { limits } from './limits.ts';
 import type { InstancePoller } from './poller.ts';
 
@@ -53,7 +53,8 @@ export class InstanceClient {
   /** Sends a request to any one ready instance, for state that all instances of the service share. */
   async any<Body>(service: string, path: string, body?: unknown): Promise<Body> {
     const { poller, isReadOnly } = this.options;
-    if (body !== undefined && isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
+    if (body !== undefined && isReadOnly)
+      throw new HoldfastError('permission_denied', consoleReadOnlyMessage);
     return this.request(firstReadyInstance(poller.processesOf(service), service), path, body);
   }
 

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { JobsStatus } from '../../application/jobs/index.ts';
 import { jobsPath } from '../../foundation/std/index.ts';
-import type { AuditAction } from './audit.ts';
+import type { AuditLogRecorder } from './audit.ts';
 import type { InstanceClient } from './instance-client.ts';
 
 export interface JobList {
@@ -10,7 +10,7 @@ export interface JobList {
   readonly problems: readonly string[];
 }
 
-export function addJobRoutes(app: FastifyInstance, client: InstanceClient, audit: AuditAction): void {
+export function addJobRoutes(app: FastifyInstance, client: InstanceClient, audit: AuditLogRecorder): void {
   app.get('/api/jobs', async (): Promise<JobList> => {
     const problems: string[] = [];
     return { services: await client.gather<JobsStatus>('jobs.', jobsPath, problems), problems };

@@ -7,23 +7,23 @@ import {
   type DrillEvent,
   type DrillRequest,
   isConnectionRefused,
-  openResponse,
   type ProcessList,
+  type RunningSystemList,
   requestJson,
-  type StopResponse,
-  type SystemList,
+  type StopDrillResponse,
+  sendControlRequest,
 } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
-import type { ControlAddress } from './settings.ts';
+import type { SupervisorControlAddress } from './settings.ts';
 
 /** The source of the processes that the console shows: `holdfast up`, or a deployment's registry. */
 export type ConsoleBackend = Pick<SupervisorBackend, keyof SupervisorBackend>;
 
 /** The client of this console's `holdfast up`. All methods reject with a short message if it has exited. */
 export class SupervisorBackend {
-  readonly #control: ControlAddress;
+  readonly #control: SupervisorControlAddress;
 
-  constructor(control: ControlAddress) {
+  constructor(control: SupervisorControlAddress) {
     this.#control = control;
   }
 
@@ -31,7 +31,7 @@ export class SupervisorBackend {
     return this.#request(controlPaths.processes);
   }
 
-  systems(): Promise<SystemList> {
+  systems(): Promise<RunningSystemList> {
     return this.#request(controlPaths.systems);
   }
 
@@ -44,13 +44,13 @@ export class SupervisorBackend {
     return this.#request(controlPaths.drillStart, body, limits.actTimeoutMs);
   }
 
-  stopDrill(): Promise<StopResponse> {
+  stopDrill(): Promise<StopDrillResponse> {
     return this.#request(controlPaths.drillStop, {}, limits.drillStopTimeoutMs);
   }
 
   /** Yields the events of the current or last drill and all later ones, until the connection ends. */
   async *drillEvents(signal: AbortSignal): AsyncGenerator<DrillEvent> {
-    const response = await openResponse({ ...this.#control, path: controlPaths.drillEvents }, signal);
+    const response = await sendControlRequest({ ...this.#control, path: controlPaths.drillEvents }, signal);
     for await (const line of createInterface(response)) if (line !== '') yield JSON.parse(line);
   }
 

@@ -10,18 +10,18 @@ import {
 } from '../../operations/control/index.ts';
 import { emptyConsoleTables, isEmptyDelta, tablesDeltaBetween } from './core/difference.ts';
 import { SnapshotHistory } from './core/history.ts';
-import { activityBetween, parseMetricsSnapshot } from './core/metrics-snapshot.ts';
+import { diffMetricsSnapshots, parseMetricsSnapshot } from './core/metrics-snapshot.ts';
 import { buildConsoleTables, type MetricsScrape, processIdentityOf } from './core/tables.ts';
 import { limits } from './limits.ts';
 import type { ConsoleBackend } from './platform.ts';
-import type { ChartAnnotation, ConsoleTables, TablesDelta } from './wire.ts';
+import type { ChartAnnotation, ConsoleTables, ConsoleTablesDelta } from './wire.ts';
 
 export interface InstancePollerOptions {
   readonly platform: ConsoleBackend;
   readonly clock: Clock;
   /** The key for requests to the services, or undefined if they have none. */
   readonly clusterKey: string | undefined;
-  readonly changed: (delta: TablesDelta) => void;
+  readonly changed: (delta: ConsoleTablesDelta) => void;
   readonly platformThere: (isThere: boolean) => void;
 }
 
@@ -168,7 +168,7 @@ export class InstancePoller {
         pid,
         atMs,
         snapshot,
-        done: snapshot && before?.snapshot && activityBetween(before.snapshot, snapshot),
+        done: snapshot && before?.snapshot && diffMetricsSnapshots(before.snapshot, snapshot),
         upstreams: upstreamsIn(calls),
       });
     } catch {

@@ -1,22 +1,22 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { processActions } from '../../operations/control/index.ts';
-import type { AuditAction } from './audit.ts';
+import type { AuditLogRecorder } from './audit.ts';
 import type { DrillFeed } from './drill-feed.ts';
 import type { ConsoleBackend } from './platform.ts';
 import type { InstancePoller } from './poller.ts';
 import { listDrillReports, readDrillReport } from './reports.ts';
-import { formatServerSentEvent, type ViewerStreams } from './viewers.ts';
+import { type ConsoleEventStreams, formatServerSentEvent } from './viewers.ts';
 
-export interface RouteDependencies {
+export interface ConsoleRouteDependencies {
   readonly platform: ConsoleBackend;
   readonly poller: InstancePoller;
-  readonly viewers: ViewerStreams;
+  readonly viewers: ConsoleEventStreams;
   readonly drills: DrillFeed;
   readonly reports: string | undefined;
 }
 
-export function addReadRoutes(app: FastifyInstance, parts: RouteDependencies): void {
+export function addReadRoutes(app: FastifyInstance, parts: ConsoleRouteDependencies): void {
   const { platform, poller, viewers, drills, reports } = parts;
   // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/api/stream', { exposeHeadRoute: false }, (_request, reply) => {
@@ -43,7 +43,11 @@ export function addReadRoutes(app: FastifyInstance, parts: RouteDependencies): v
 }
 
 /** Registers the routes that change state. Each request is audited, even if it is rejected. */
-export function addActionRoutes(app: FastifyInstance, platform: ConsoleBackend, audit: AuditAction): void {
+export function addActionRoutes(
+  app: FastifyInstance,
+  platform: ConsoleBackend,
+  audit: AuditLogRecorder,
+): void {
   app.post('/api/act', (request) => {
     const { action, names } = Object(request.body);
     const known = processActions.find((each) => each === action);

@@ -12,9 +12,9 @@ import type { JsonSchema } from '../../application/api/schemas/index.ts';
 import { describeError, HoldfastError, operationsPath } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ProcessRow } from '../../operations/control/index.ts';
-import type { AuditAction } from './audit.ts';
+import type { AuditLogRecorder } from './audit.ts';
 import type { ServiceContract } from './contracts.ts';
-import { readOnlyText } from './deployed.ts';
+import { consoleReadOnlyMessage } from './deployed.ts';
 import { firstReadyInstance, type InstanceClient } from './instance-client.ts';
 import { limits } from './limits.ts';
 import { malformedRequestError } from './routes.ts';
@@ -45,7 +45,7 @@ export interface ApiFormResponse {
 export function addSendRequestRoute(
   app: FastifyInstance,
   instances: InstanceClient,
-  audit: AuditAction,
+  audit: AuditLogRecorder,
 ): void {
   app.post<{ Params: { service: string; name: string } }>(
     '/api/contracts/:service/:name',
@@ -61,7 +61,7 @@ async function sendOperation(
   body: unknown,
 ): Promise<ApiFormResponse> {
   const { clusterKey, isReadOnly } = instances.options;
-  if (isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
+  if (isReadOnly) throw new HoldfastError('permission_denied', consoleReadOnlyMessage);
   const { input, user, headers } = formRequestOf(body);
   const row = firstReadyInstance(instances.instancesOf(service), service);
   const { operations = [] } = await instances.request<ServiceContract>(row, operationsPath);

@@ -2,7 +2,7 @@ import { defineService, type ServiceDefinition } from '../../application/service
 import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import { consoleTokenOf } from '../../operations/control/index.ts';
 import { requireConsoleToken } from './access.ts';
-import { createAudit } from './audit.ts';
+import { createAuditLogRecorder } from './audit.ts';
 import { addContractRoutes } from './contracts.ts';
 import { deploymentBackend } from './deployed.ts';
 import { DrillFeed } from './drill-feed.ts';
@@ -19,7 +19,7 @@ import { addSlowStatementRoute } from './statements.ts';
 import { addTelemetryRoutes } from './telemetry.ts';
 import { addTransactionRoutes } from './transactions.ts';
 import { addKeyVersionRoute } from './versions.ts';
-import { ViewerStreams } from './viewers.ts';
+import { ConsoleEventStreams } from './viewers.ts';
 
 /** Serves a web page that shows a running topology, and lets a user with its token act on it. */
 export function consoleService(): ServiceDefinition {
@@ -37,7 +37,7 @@ export function consoleService(): ServiceDefinition {
       const place = { registries: env.registries, served, collector, key: clusterKey ?? '' };
       const platform =
         control === undefined ? deploymentBackend(place, clock) : new SupervisorBackend(control);
-      const viewers = new ViewerStreams();
+      const viewers = new ConsoleEventStreams();
       const poller = new InstancePoller({
         platform,
         clock,
@@ -53,7 +53,7 @@ export function consoleService(): ServiceDefinition {
           viewers.broadcast('drill', update);
         },
       });
-      const audit = createAudit(env.dataFolder, log, clock);
+      const audit = createAuditLogRecorder(env.dataFolder, log, clock);
       // In a deployment, a token derived from the cluster key changes when that key is rotated.
       const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);

@@ -1,7 +1,7 @@
 import type { Variables } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-export interface ControlAddress {
+export interface SupervisorControlAddress {
   readonly port: number;
   readonly key: string;
 }
@@ -10,7 +10,7 @@ export interface ConsoleSettings {
   /** The access token that every request needs. Never log it. */
   readonly token: string;
   /** The control server of `holdfast up`; undefined in a deployment, where the console is read-only. */
-  readonly control: ControlAddress | undefined;
+  readonly control: SupervisorControlAddress | undefined;
   /** The folder of the drill reports, or undefined if there is none. */
   readonly reports: string | undefined;
 }

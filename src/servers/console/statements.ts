@@ -23,4 +23,4 @@ const sum = (left: StatementTimes, right: StatementTimes): StatementTimes => ({
   maxMs: Math.max(left.maxMs, right.maxMs),
 });
 
-export type StatementList = readonly StatementTimes[];
+export type SqlStatementTimings = readonly StatementTimes[];

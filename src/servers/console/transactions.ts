@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { HeldLocks, TransactionDetails } from '../../application/transactions/index.ts';
 import { locksPath, transactionsPath } from '../../foundation/std/index.ts';
-import type { AuditAction } from './audit.ts';
+import type { AuditLogRecorder } from './audit.ts';
 import type { InstanceClient } from './instance-client.ts';
 
 export type ListedTransaction = TransactionDetails & { readonly service: string };
@@ -16,7 +16,7 @@ export interface TransactionList {
 export function addTransactionRoutes(
   app: FastifyInstance,
   client: InstanceClient,
-  audit: AuditAction,
+  audit: AuditLogRecorder,
 ): void {
   app.get<{ Querystring: { state?: string } }>('/api/transactions', async ({ query: { state } }) => {
     const problems: string[] = [];

@@ -1,17 +1,17 @@
 import type { ServerResponse } from 'node:http';
 import { EventStreams, formatEvent, startEventStream } from '../../application/service/index.ts';
 import { limits } from './limits.ts';
-import type { StreamEvents } from './wire.ts';
+import type { ConsoleStreamEvents } from './wire.ts';
 
-export const formatServerSentEvent: <Name extends keyof StreamEvents>(
+export const formatServerSentEvent: <Name extends keyof ConsoleStreamEvents>(
   name: Name,
-  data: StreamEvents[Name],
+  data: ConsoleStreamEvents[Name],
 ) => string = formatEvent;
 
 const retry = 'retry: 1000\n\n';
 
 /** The event streams of all open console pages. */
-export class ViewerStreams {
+export class ConsoleEventStreams {
   readonly #streams = new EventStreams(limits.viewerUnreadBytesMax);
 
   /** `initial` is the current state. A page over the limit gets the event `full`, and retries by itself. */
@@ -24,7 +24,7 @@ export class ViewerStreams {
     response.end(retry + formatServerSentEvent('full', {}));
   }
 
-  broadcast<Name extends keyof StreamEvents>(name: Name, data: StreamEvents[Name]): void {
+  broadcast<Name extends keyof ConsoleStreamEvents>(name: Name, data: ConsoleStreamEvents[Name]): void {
     if (this.#streams.size > 0) this.#streams.send(formatServerSentEvent(name, data));
   }
 

@@ -10,27 +10,27 @@ export interface ConsoleTables {
   /** The service rows, by service name. `*` is all services together. */
   readonly services: RowsByKey<ServiceRow>;
   /** The rows of calls between services, by `caller>service`. */
-  readonly edges: RowsByKey<CallEdgeRow>;
+  readonly edges: RowsByKey<ServiceCallTrafficRow>;
   /** The chart annotations, by their time and text. */
   readonly marks: RowsByKey<ChartAnnotation>;
 }
 
 export type RowsByKey<Row> = Readonly<Record<string, Row>>;
-export type TableName = keyof ConsoleTables;
+export type ConsoleTableName = keyof ConsoleTables;
 
-export interface TablesDelta {
+export interface ConsoleTablesDelta {
   readonly atMs: number;
   /** The complete content of new and changed rows. */
-  readonly set: { readonly [Name in TableName]?: ConsoleTables[Name] };
+  readonly set: { readonly [Name in ConsoleTableName]?: ConsoleTables[Name] };
   /** Keys of rows that are gone. */
-  readonly gone: { readonly [Name in TableName]?: readonly string[] };
+  readonly gone: { readonly [Name in ConsoleTableName]?: readonly string[] };
 }
 
 /** Events of the stream, by their names. */
-export interface StreamEvents {
+export interface ConsoleStreamEvents {
   /** The full state, which is sent first. */
   readonly tables: { readonly atMs: number; readonly tables: ConsoleTables };
-  readonly delta: TablesDelta;
+  readonly delta: ConsoleTablesDelta;
   /** Events of the current or last drill. With `isAll` they replace all earlier ones. */
   readonly drill: { readonly isAll: boolean; readonly events: readonly DrillEvent[] };
   /** Whether `up` responds. If it does not, all data here is stale. */
@@ -40,10 +40,10 @@ export interface StreamEvents {
 }
 
 /** The last 15 minutes, as an initial state and its deltas. */
-export interface RecentHistory {
+export interface RecentConsoleHistory {
   readonly atMs: number;
   readonly tables: ConsoleTables;
-  readonly deltas: readonly TablesDelta[];
+  readonly deltas: readonly ConsoleTablesDelta[];
 }
 
 /** The requests completed in the last period. */
@@ -67,7 +67,7 @@ export interface InstanceRow extends ProcessRow {
   /** The highest latency estimate among its callers. */
   readonly latencyMs: number | null;
   /** Callers that have ejected or skipped the instance. */
-  readonly doubts: readonly CallerWarning[];
+  readonly doubts: readonly CallerHealthWarning[];
   /** CPU as a share of a core, memory in bytes, and event loop delay. */
   readonly cpu: number | null;
   readonly memoryBytes: number | null;
@@ -76,7 +76,7 @@ export interface InstanceRow extends ProcessRow {
   readonly protocol: Readonly<Record<string, number>>;
 }
 
-export interface CallerWarning {
+export interface CallerHealthWarning {
   /** The instance that calls. */
   readonly caller: string;
   readonly use: 'ejected' | 'avoided' | 'full' | 'not-ready';
@@ -94,7 +94,7 @@ export interface ServiceRow extends Omit<TrafficStats, 'perS'> {
 }
 
 /** The traffic from one service to another, counted in attempts, including retries. */
-export interface CallEdgeRow extends TrafficStats {
+export interface ServiceCallTrafficRow extends TrafficStats {
   readonly caller: string;
   readonly service: string;
   readonly queued: number;

@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { SendOptions, SendResult } from '@fastify/send';
-import { chooseEncoding, type Encoding, precompressedExtensions } from './encoding.ts';
+import { chooseEncoding, type PrecompressedEncoding, precompressedExtensions } from './encoding.ts';
 import { contentSecurityPolicy } from './policy.ts';
 
 export interface FileRequest {
@@ -88,7 +88,7 @@ async function respond(
     ['', precompressedExtensions.br, precompressedExtensions.gzip].map(isInside),
   );
   if (!isThere) return undefined;
-  const available = (['br', 'gzip'] as Encoding[]).filter((each) => ({ br, gzip })[each]);
+  const available = (['br', 'gzip'] as PrecompressedEncoding[]).filter((each) => ({ br, gzip })[each]);
   const encoding = chooseEncoding(header('accept-encoding'), available);
   const given = conditions.map((name) => [name, header(name)]).filter(([, value]) => value !== undefined);
   const chosen = encodeURIComponent(

@@ -4,7 +4,7 @@ import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { Calls, Instance, UpstreamPolicy } from '../../network/calls/index.ts';
 import type { KeySet } from '../../network/identity/index.ts';
 import {
-  coordinatorName,
+  coordinatorServiceName,
   type GatewayRules,
   type PageRules,
   type RateLimitRules,
@@ -12,7 +12,7 @@ import {
   trustedPeerPredicate,
 } from './config/index.ts';
 import type { CoordinatorThread } from './coordinator/thread.ts';
-import { type ClientIdentity, type RequestFields, rateLimitKeyOf } from './core/client.ts';
+import { type ClientIdentity, type RequestHeaderLookup, rateLimitKeyOf } from './core/client.ts';
 import { type RateLimitDecision, RateLimiter } from './core/rate-limiter.ts';
 import { RateLimitTable } from './core/rate-table.ts';
 import { type FoundRoute, type RouteMatch, RouteTable } from './core/route-table.ts';
@@ -70,7 +70,8 @@ export class ActiveGatewayConfig {
     calls.adopt(partOf(rules.upstreams, sharing.workers));
     for (const [name, service] of rules.services) {
       const known = this.#loads.get(name);
-      const upstream = () => (name === coordinatorName ? coordinator.upstream : calls.upstream(name));
+      const upstream = () =>
+        name === coordinatorServiceName ? coordinator.upstream : calls.upstream(name);
       if (known === undefined) this.#loads.set(name, new ServiceLoadTracker(upstream(), service));
       else known.adopt(service);
     }
@@ -114,7 +115,7 @@ export class ActiveGatewayConfig {
   }
 
   /** Counts a request of a client. */
-  count(rate: RateLimitRules, client: ClientIdentity, fields: RequestFields): RateLimitDecision {
+  count(rate: RateLimitRules, client: ClientIdentity, fields: RequestHeaderLookup): RateLimitDecision {
     const { name, by } = rate;
     // A request that was being authenticated when the rules changed still uses the old ones.
     const limiter = this.#limiters.get(name) ?? new RateLimiter(rate, this.#rates);
@@ -124,7 +125,9 @@ export class ActiveGatewayConfig {
 }
 
 /** Whether the route leads to a service rather than to static pages. */
-export function leadsToService(found: RouteMatch<RouteRules | PageRules>): found is FoundRoute<RouteRules> {
+export function isServiceRouteMatch(
+  found: RouteMatch<RouteRules | PageRules>,
+): found is FoundRoute<RouteRules> {
   return found.kind === 'route' && 'service' in found.route;
 }
 

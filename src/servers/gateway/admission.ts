@@ -1,7 +1,7 @@
 import type { ActiveGatewayConfig } from './active-config.ts';
 import type { RouteRules } from './config/index.ts';
-import type { ClientIdentity, RequestFields } from './core/client.ts';
-import { rateLimitField, rateLimitPolicy } from './core/rate-headers.ts';
+import type { ClientIdentity, RequestHeaderLookup } from './core/client.ts';
+import { rateLimitHeaderValue, rateLimitPolicyHeaderValue } from './core/rate-headers.ts';
 import { type GatewayRefusal, serviceAtCapacity, tooManyRequests } from './refusals.ts';
 
 /**
@@ -12,7 +12,7 @@ export function admitGatewayRequest(
   activeConfig: ActiveGatewayConfig,
   route: RouteRules,
   client: ClientIdentity,
-  fields: RequestFields,
+  fields: RequestHeaderLookup,
 ): string | GatewayRefusal {
   const lines = limit(activeConfig, route, client, fields);
   if (typeof lines !== 'string') return lines;
@@ -24,14 +24,14 @@ function limit(
   activeConfig: ActiveGatewayConfig,
   { rateLimit }: RouteRules,
   client: ClientIdentity,
-  fields: RequestFields,
+  fields: RequestHeaderLookup,
 ): string | GatewayRefusal {
   if (rateLimit === undefined) return '';
   const { name } = rateLimit;
   const decision = activeConfig.count(rateLimit, client, fields);
   // The rate-limit headers of the default limit are sent only to clients that exceed it.
   if (decision.isAllowed && name === 'default') return '';
-  const policy = `ratelimit-policy: ${rateLimitPolicy(name, rateLimit)}\r\n`;
-  const lines = `${policy}ratelimit: ${rateLimitField(name, decision)}\r\n`;
+  const policy = `ratelimit-policy: ${rateLimitPolicyHeaderValue(name, rateLimit)}\r\n`;
+  const lines = `${policy}ratelimit: ${rateLimitHeaderValue(name, decision)}\r\n`;
   return decision.isAllowed ? lines : tooManyRequests(decision.retryAfterS, lines);
 }

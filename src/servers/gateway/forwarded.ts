@@ -1,7 +1,7 @@
 import { isHttpsClient } from '../../foundation/tls/index.ts';
-import type { HeadReader } from '../../network/http1/index.ts';
+import type { HttpHeadParser } from '../../network/http1/index.ts';
 import type { ClientConnection } from './forward/client.ts';
-import { gatewayField } from './forward/headers.ts';
+import { gatewayHeaderCodes } from './forward/headers.ts';
 
 /** The client, as services and rate limits see it. */
 export interface ClientOrigin {
@@ -52,11 +52,11 @@ export function clientOriginFromHeaders(
   };
 }
 
-function valuesOf(head: HeadReader, name: string): string[] {
+function valuesOf(head: HttpHeadParser, name: string): string[] {
   const values: string[] = [];
   for (let index = 0; index < head.fieldCount; index++) {
     const code = head.codeAt(index);
-    if (code !== gatewayField.forwarded && code !== gatewayField.forwardedFor) continue;
+    if (code !== gatewayHeaderCodes.forwarded && code !== gatewayHeaderCodes.forwardedFor) continue;
     if (head.nameAt(index) === name) values.push(head.valueAt(index));
   }
   return values;

@@ -4,22 +4,22 @@ import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
 import type { ParseProblem } from '../../network/http1/index.ts';
 import type { ActiveGatewayConfig } from './active-config.ts';
-import { ClientConnection, type ClientConnections } from './forward/client.ts';
+import { ClientConnection, type ClientConnectionOwner } from './forward/client.ts';
 import type { GatewayResponse } from './forward/own-response.ts';
 import { limits } from './limits.ts';
 import { refusalResponseOf } from './refusals.ts';
 import { RequestRouter } from './request-router.ts';
 
-export interface FrontOptions {
+export interface GatewayHttpServerOptions {
   readonly activeConfig: ActiveGatewayConfig;
   readonly port: FrontPort;
   readonly checkEveryMs?: number | undefined;
 }
 
 /** Manages the lifecycle of all client connections of the gateway. */
-export class GatewayHttpFront implements HttpFront, ClientConnections {
+export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
   isDraining = false;
-  readonly #options: FrontOptions;
+  readonly #options: GatewayHttpServerOptions;
   readonly #clock: Clock;
   readonly #router: RequestRouter;
   readonly #clients = new Set<ClientConnection>();
@@ -27,7 +27,7 @@ export class GatewayHttpFront implements HttpFront, ClientConnections {
   #closing: Timer | undefined;
   #empty: (() => void)[] = [];
 
-  constructor(options: FrontOptions) {
+  constructor(options: GatewayHttpServerOptions) {
     this.#options = options;
     const { host } = options.activeConfig.options;
     this.#clock = host.clock;

@@ -8,7 +8,7 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, instance, waitForText } from './testing/stage.ts';
+import { addCleanup, startHttpInstance, waitForText } from './testing/stage.ts';
 
 let folder: string;
 let address: string;
@@ -24,7 +24,7 @@ const large = 'x'.repeat(3_000_000);
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-pages-'));
   addCleanup(() => rmSync(folder, { recursive: true }));
-  const behind = await instance((request, response) => response.end(`service ${request.url}`));
+  const behind = await startHttpInstance((request, response) => response.end(`service ${request.url}`));
   const source = fixedConfigSource({
     routes: [
       { prefix: '/shop/api', service: 'shop' },

@@ -3,12 +3,12 @@ import { decodeJwt, exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { describe, expect, it } from 'vitest';
 import { startUnderTest } from '../../application/service/testing/index.ts';
 import { frameOf, grpcService } from '../../network/grpc/index.ts';
-import { textService } from '../../network/grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../network/grpc/testing/index.ts';
 import { identityHeader } from '../../network/identity/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { postGrpcRequest } from './grpc/testing/stage.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, instance } from './testing/stage.ts';
+import { addCleanup, startHttpInstance } from './testing/stage.ts';
 
 const issuer = 'https://login.example/';
 const groups = Array.from({ length: 200 }, () => crypto.randomUUID());
@@ -20,7 +20,7 @@ async function serve(alg = 'ES256', keysPath = '/keys', expected = {}) {
     { ...(await exportJWK(former.publicKey)), kid: 'k0' },
     { ...(await exportJWK(current.publicKey)), kid: 'k1' },
   ];
-  const { port } = await instance(({ url = '', headers }, response) => {
+  const { port } = await startHttpInstance(({ url = '', headers }, response) => {
     const documents = {
       '/keys': { keys },
       '/discovery': { issuer, jwks_uri: `${issuer}keys` },
@@ -30,7 +30,9 @@ async function serve(alg = 'ES256', keysPath = '/keys', expected = {}) {
     response.end(url === '/page' ? '<html>' : JSON.stringify(documents[url as never] ?? headers));
   });
   const rpc = await startUnderTest({
-    grpc: () => [grpcService(textService('test.Rpc', [{ name: 'Say' }]), { say: () => ({}) } as never)],
+    grpc: () => [
+      grpcService(stringGrpcServiceDescriptor('test.Rpc', [{ name: 'Say' }]), { say: () => ({}) } as never),
+    ],
   });
   addCleanup(() => rpc.stop());
   const address = `http://127.0.0.1:${port}`;

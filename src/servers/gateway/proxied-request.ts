@@ -14,20 +14,20 @@ import type { ActiveGatewayConfig } from './active-config.ts';
 import { admitGatewayRequest } from './admission.ts';
 import type { RouteRules } from './config/index.ts';
 import { balancingKeyOf, type ClientIdentity } from './core/client.ts';
-import { corsFields } from './core/cors.ts';
+import { corsResponseHeaders } from './core/cors.ts';
 import type { FoundRoute } from './core/route-table.ts';
 import { eventSourceRetryResponse } from './event-source.ts';
 import type { ForwardedAttempt } from './forward/attempt.ts';
 import { bodyTooLarge, type ClientConnection } from './forward/client.ts';
 import { type ForwardingObserver, RequestForwarder } from './forward/forwarding.ts';
-import { droppedFromRequests, requestHeadersDroppedWithToken } from './forward/headers.ts';
+import { droppedRequestHeaders, requestHeadersDroppedWithToken } from './forward/headers.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
 import { clientOriginOf } from './forwarded.ts';
 import {
-  badCredentials,
   failedCallRefusal,
   type GatewayRefusal,
-  noCredentials,
+  invalidTokenRefusal,
+  missingTokenRefusal,
   refusalResponseOf,
 } from './refusals.ts';
 import type { ServiceLoadTracker } from './service-load.ts';
@@ -93,7 +93,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const { auth, service } = this.#route;
     const token = bearerToken(this.#client.reader.head);
     if (token === undefined) {
-      if (auth === 'required') this.#refuse(noCredentials);
+      if (auth === 'required') this.#refuse(missingTokenRefusal);
       else this.#admit(undefined);
       return;
     }
@@ -123,7 +123,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const { head } = this.#client.reader;
     if (this.#route.transaction !== undefined && head.valueOf('idempotency-key') !== undefined)
       this.#revokedUser = await this.#activeConfig.users?.formerUser(bearerToken(head) ?? '');
-    if (this.#revokedUser === undefined) this.#refuse(badCredentials);
+    if (this.#revokedUser === undefined) this.#refuse(invalidTokenRefusal);
     else if (!this.#client.isClosed) this.#admit(undefined);
   }
 
@@ -139,7 +139,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const pass = this.#identityLine(user);
     const dropped = shouldDropBearerToken(this.#route, user)
       ? requestHeadersDroppedWithToken
-      : droppedFromRequests;
+      : droppedRequestHeaders;
     this.#forward(who, client.reader.head.linesWithout(dropped) + origin.lines + pass, admitted);
   }
 
@@ -221,7 +221,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const { cors } = this.#route;
     return cors === undefined
       ? ''
-      : formatHeaderLines(corsFields(cors, this.#client.reader.head.valueOf('origin')));
+      : formatHeaderLines(corsResponseHeaders(cors, this.#client.reader.head.valueOf('origin')));
   }
 
   #refuse(refused: GatewayRefusal): void {

@@ -5,7 +5,7 @@ import { asGatewayError } from './errors.ts';
 import type { GatewayResponse } from './forward/own-response.ts';
 
 /** The format of the gateway's own errors, which the route selects. */
-export type ErrorStyle = 'envelope' | 'detail';
+export type ErrorBodyFormat = 'envelope' | 'detail';
 
 /** An error in both styles. The exact text of `detail` is a contract with older clients. */
 export interface GatewayRefusal {
@@ -20,14 +20,14 @@ export interface GatewayRefusal {
   readonly code?: string | undefined;
 }
 
-export const noCredentials: GatewayRefusal = {
+export const missingTokenRefusal: GatewayRefusal = {
   status: 401,
   message: 'This needs a token: send it as "Authorization: Bearer <token>".',
   detail: 'No auth. credentials provided.',
   lines: 'www-authenticate: Bearer\r\n',
 };
 
-export const badCredentials: GatewayRefusal = {
+export const invalidTokenRefusal: GatewayRefusal = {
   status: 401,
   message: 'The token is not valid, or not any more: sign in again.',
   detail: 'Invalid auth. credentials.',
@@ -73,7 +73,7 @@ export function failedCallRefusal(
 
 export function refusalResponseOf(
   refused: GatewayRefusal,
-  style: ErrorStyle,
+  style: ErrorBodyFormat,
   requestId: string,
 ): GatewayResponse {
   const { status, message, detail = message, retryAfterS, lines = '' } = refused;

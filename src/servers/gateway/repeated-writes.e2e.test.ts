@@ -10,7 +10,7 @@ import { createCalls, currentContext, fixedDiscovery, instanceAt } from '../../n
 import { checkLinearizable, registerModel } from '../../verification/checkers/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, instance, startRegistryWith } from './testing/stage.ts';
+import { addCleanup, startHttpInstance, startRegistryWithInstances } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
@@ -42,7 +42,10 @@ async function throughGateway(ports, { idempotent, attemptTimeoutMs }) {
   const services = {
     register: { eject: false, idempotent: idempotent ? ['PUT /*', 'DELETE /value'] : [] },
   };
-  const env = { HOLDFAST_REGISTRY: await startRegistryWith('register', ports), LOG_LEVEL: 'silent' };
+  const env = {
+    HOLDFAST_REGISTRY: await startRegistryWithInstances('register', ports),
+    LOG_LEVEL: 'silent',
+  };
   const running = await startService(gatewayService(fixedConfigSource({ routes, services })), {
     host,
     env,
@@ -58,7 +61,7 @@ async function firstThen(treatFirst, status) {
     if (seen.push(request.method) === 1) treatFirst(response);
     else response.writeHead(status).end();
   };
-  return { seen, ports: [(await instance(serve)).port, (await instance(serve)).port] };
+  return { seen, ports: [(await startHttpInstance(serve)).port, (await startHttpInstance(serve)).port] };
 }
 
 /**

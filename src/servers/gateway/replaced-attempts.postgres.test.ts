@@ -10,7 +10,7 @@ import { sql } from '../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startRegistryWith } from './testing/stage.ts';
+import { addCleanup, startRegistryWithInstances } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const Notes = defineApi('notes', { put: { http: 'PUT /note', idempotent: true } });
@@ -55,7 +55,7 @@ it('an attempt that the gateway has replaced stores no row, event or job', async
   addCleanup(() => postgres.remove());
   const { url } = postgres.place;
   const env = {
-    HOLDFAST_REGISTRY: await startRegistryWith('notes', []),
+    HOLDFAST_REGISTRY: await startRegistryWithInstances('notes', []),
     DATABASE_URL: url,
     LOG_LEVEL: 'silent',
   };

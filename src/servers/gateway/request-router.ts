@@ -1,7 +1,7 @@
 import { internalPrefix, type RequestTelemetry } from '../../application/service/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
-import { type ActiveGatewayConfig, leadsToService } from './active-config.ts';
-import { preflightFields } from './core/cors.ts';
+import { type ActiveGatewayConfig, isServiceRouteMatch } from './active-config.ts';
+import { corsPreflightHeaders } from './core/cors.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
 import { ProxiedRequest } from './proxied-request.ts';
@@ -24,7 +24,7 @@ export class RequestRouter {
     const { method, target } = client.reader;
     if (method === 'OPTIONS' && this.#handlesPreflight(client)) return;
     const found = hidingInternal(this.#activeConfig.table.find(method, target));
-    if (leadsToService(found))
+    if (isServiceRouteMatch(found))
       new ProxiedRequest(this.#activeConfig, client, found, this.#requests).begin();
     else if (found.kind !== 'route') this.#refuse(client, astray(client, found));
     else if ('files' in found.route) {
@@ -47,9 +47,9 @@ export class RequestRouter {
     const method = head.valueOf('access-control-request-method');
     if (method === undefined) return false;
     const found = this.#activeConfig.table.find(method, target);
-    if (!leadsToService(found) || found.route.cors === undefined) return false;
+    if (!isServiceRouteMatch(found) || found.route.cors === undefined) return false;
     const { cors, methods = [method] } = found.route;
-    const fields = preflightFields(cors, head.valueOf('origin'), methods);
+    const fields = corsPreflightHeaders(cors, head.valueOf('origin'), methods);
     client.respond({ status: 204, body: undefined, lines: formatHeaderLines(fields) });
     return true;
   }

@@ -9,13 +9,13 @@ import {
   fixedConfigSource,
   type GatewayConfigSource,
   type GatewayRules,
-  openGatewaySource,
+  openGatewayConfigSource,
 } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, instance } from './testing/stage.ts';
+import { addCleanup, startHttpInstance } from './testing/stage.ts';
 
 it('enforces its route rules, and applies new ones when the config file changes', async () => {
-  const { port } = await instance((request, response) => response.end(request.url));
+  const { port } = await startHttpInstance((request, response) => response.end(request.url));
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-gateway-'));
   addCleanup(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'gateway.json');
@@ -23,7 +23,7 @@ it('enforces its route rules, and applies new ones when the config file changes'
   const write = (...routes: object[]) =>
     writeFileSync(file, JSON.stringify(routes.map((route) => ({ service: 'up', ...route }))));
   write({ prefix: '/a', methods: ['GET'] }, { prefix: '/b', rateLimit: rate, errors: 'detail' });
-  const source = await openGatewaySource({ HOLDFAST_GATEWAY_CONFIG: file });
+  const source = await openGatewayConfigSource({ HOLDFAST_GATEWAY_CONFIG: file });
   const service = await startService(
     { ...gatewayService(source), addresses: () => ({ up: `http://127.0.0.1:${port}` }) },
     { host: nodeHost({ faultsAllowed: false }), env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' } },
@@ -55,7 +55,7 @@ it('serves a request whose route loses its rate limit during authentication', as
   const asked = Promise.withResolvers<void>();
   const answer = Promise.withResolvers<void>();
   const keys = new KeySet([await createSigningKey()]);
-  const { port } = await instance(async (request, response) => {
+  const { port } = await startHttpInstance(async (request, response) => {
     if (request.url !== '/.well-known/jwks.json') {
       response.end('welcome');
       return;

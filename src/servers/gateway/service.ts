@@ -13,11 +13,11 @@ import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { ServerCall } from '../../network/grpc/index.ts';
 import { KeySet } from '../../network/identity/index.ts';
-import { ActiveGatewayConfig, leadsToService } from './active-config.ts';
+import { ActiveGatewayConfig, isServiceRouteMatch } from './active-config.ts';
 import type { GatewayConfigSource, GatewayRules } from './config/index.ts';
 import { CoordinatorThread } from './coordinator/thread.ts';
 import { ConnectionPool } from './forward/pool.ts';
-import { GatewayHttpFront } from './front.ts';
+import { GatewayHttpServer } from './front.ts';
 import { forwardGrpc } from './grpc/forward.ts';
 import { gatewayState } from './state.ts';
 import { identityKeysPath } from './users.ts';
@@ -68,7 +68,7 @@ export function gatewayService(
       const connections = await calls.grpcConnections();
       const activeConfig = (): ActiveGatewayConfig => must(current, 'rules, once the port is open');
       return Object.assign((call: ServerCall) => forwardGrpc(call, activeConfig(), connections), {
-        routes: (path: string) => leadsToService(activeConfig().table.find('POST', path)),
+        routes: (path: string) => isServiceRouteMatch(activeConfig().table.find('POST', path)),
       });
     },
     async http(app, context) {
@@ -89,7 +89,7 @@ export function gatewayService(
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
       serveWith((port) => {
-        const front = new GatewayHttpFront({ activeConfig, port, checkEveryMs });
+        const front = new GatewayHttpServer({ activeConfig, port, checkEveryMs });
         if (workersAt === undefined) return front;
         return new GatewayWorkerPool({ clock: host.clock, log, sharing, port: workersAt }).join(front);
       });

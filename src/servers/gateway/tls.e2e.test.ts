@@ -8,15 +8,15 @@ import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { startUnderTest } from '../../application/service/testing/index.ts';
 import { clusterServerName } from '../../foundation/tls/index.ts';
-import { TestAuthority } from '../../foundation/tls/testing/index.ts';
+import { TestCertificateAuthority } from '../../foundation/tls/testing/index.ts';
 import { grpcService } from '../../network/grpc/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { echoHandlers, testGrpcService } from './grpc/testing/subject.ts';
 import { gatewayService } from './service.ts';
 import { addCleanup } from './testing/stage.ts';
 
-const cluster = new TestAuthority('cluster CA');
-const web = new TestAuthority('web CA');
+const cluster = new TestCertificateAuthority('cluster CA');
+const web = new TestCertificateAuthority('web CA');
 const systemCas = tls.getCACertificates();
 afterEach(() => {
   vi.unstubAllEnvs();

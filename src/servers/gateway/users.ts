@@ -2,7 +2,7 @@ import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { Calls } from '../../network/calls/index.ts';
-import type { HeadReader } from '../../network/http1/index.ts';
+import type { HttpHeadParser } from '../../network/http1/index.ts';
 import {
   type Identity,
   IdentityTokenCache,
@@ -14,7 +14,7 @@ import {
   TokenVerifier,
 } from '../../network/identity/index.ts';
 import type { AuthRules, RouteRules } from './config/index.ts';
-import { gatewayField } from './forward/headers.ts';
+import { gatewayHeaderCodes } from './forward/headers.ts';
 import { limits } from './limits.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
 
@@ -89,9 +89,9 @@ export class UserAuthenticator {
 }
 
 /** Returns the token of `Authorization: Bearer`, or the empty string for any other scheme. */
-export function bearerToken(head: HeadReader): string | undefined {
+export function bearerToken(head: HttpHeadParser): string | undefined {
   for (let index = 0; index < head.fieldCount; index++) {
-    if (head.codeAt(index) !== gatewayField.authorization) continue;
+    if (head.codeAt(index) !== gatewayHeaderCodes.authorization) continue;
     return parseBearerToken(head.valueAt(index));
   }
   return undefined;

@@ -1,10 +1,10 @@
 import * as net from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { newIncarnation } from '../../network/registry/index.ts';
-import { ClientUnderTest, testInstance } from './testing/client-under-test.ts';
+import { RegistryClientUnderTest, testInstance } from './testing/client-under-test.ts';
 import { RegistryUnderTest, testHost } from './testing/registry-under-test.ts';
 
-const clients: ClientUnderTest[] = [];
+const clients: RegistryClientUnderTest[] = [];
 const registries: RegistryUnderTest[] = [];
 
 async function startRegistry(
@@ -15,8 +15,10 @@ async function startRegistry(
   return registry;
 }
 
-function startClient(...args: ConstructorParameters<typeof ClientUnderTest>): ClientUnderTest {
-  const client = new ClientUnderTest(...args);
+function startClient(
+  ...args: ConstructorParameters<typeof RegistryClientUnderTest>
+): RegistryClientUnderTest {
+  const client = new RegistryClientUnderTest(...args);
   clients.push(client);
   return client;
 }

@@ -11,7 +11,7 @@ export interface EncodedFrame {
  * Accounts for the frames that watchers have not read yet. Watchers share a frame's memory, so it counts
  * once, until the last of them has read it or disconnected.
  */
-export class FramesInFlight {
+export class UnreadWatchFrameTracker {
   readonly #frames = new Map<string, EncodedFrame>();
   #bytes = 0;
 

@@ -7,20 +7,20 @@ import {
   redisAddress,
   type StoreEvent,
 } from '../../network/registry/index.ts';
-import type { EnrolmentStore } from './classic/enrolments.ts';
-import { RedisEnrolments } from './classic/redis-enrolments.ts';
+import type { RegistrationStore } from './classic/enrolments.ts';
+import { RedisRegistrationStore } from './classic/redis-enrolments.ts';
 
-export interface StoreSettings {
+export interface RegistryStoreSettings {
   /** How long after its start the registry counts its list as incomplete; a lease by default. */
   readonly warmingMs?: number | undefined;
   /** Changes kept for watchers that resume. */
   readonly historyMax?: number | undefined;
 }
 
-export interface OpenedStore {
+export interface OpenedRegistryStore {
   readonly store: RegistryStore;
   /** Set if the store also keeps classic registrations. Otherwise they are stored separately. */
-  readonly enrolments: EnrolmentStore | undefined;
+  readonly enrolments: RegistrationStore | undefined;
 }
 
 /** Earlier releases read `REDIS_URL`, which applications use too. It is still the fallback. */
@@ -30,7 +30,10 @@ const ownVariable = 'HOLDFAST_REGISTRY_REDIS_URL';
  * Opens the configured store: Redis where a variable names one, else this process's memory. Throws
  * `invalid_argument` when a variable is wrong.
  */
-export async function openStore(context: ServiceContext, settings: StoreSettings): Promise<OpenedStore> {
+export async function openRegistryStore(
+  context: ServiceContext,
+  settings: RegistryStoreSettings,
+): Promise<OpenedRegistryStore> {
   const { host, log, env } = context;
   const observe = (event: StoreEvent) => logStore(event, log);
   const variable = env.variables[ownVariable]?.trim() ? ownVariable : 'REDIS_URL';
@@ -51,7 +54,7 @@ export async function openStore(context: ServiceContext, settings: StoreSettings
   // Wait for the list to load before the port opens. The registry still starts if Redis is down, since it may
   // become available later.
   await store.begun();
-  const enrolments = new RedisEnrolments(store, (putBack) => {
+  const enrolments = new RedisRegistrationStore(store, (putBack) => {
     const error = `Redis had lost the classic registrations: ${putBack} were put back.`;
     log.warn({ error });
   });

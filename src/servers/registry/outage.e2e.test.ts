@@ -1,11 +1,13 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { ClientUnderTest, testInstance } from './testing/client-under-test.ts';
+import { RegistryClientUnderTest, testInstance } from './testing/client-under-test.ts';
 import { RegistryUnderTest } from './testing/registry-under-test.ts';
 
-const clients: ClientUnderTest[] = [];
+const clients: RegistryClientUnderTest[] = [];
 
-function startClient(...args: ConstructorParameters<typeof ClientUnderTest>): ClientUnderTest {
-  const client = new ClientUnderTest(...args);
+function startClient(
+  ...args: ConstructorParameters<typeof RegistryClientUnderTest>
+): RegistryClientUnderTest {
+  const client = new RegistryClientUnderTest(...args);
   clients.push(client);
   return client;
 }

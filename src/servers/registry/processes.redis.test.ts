@@ -2,15 +2,15 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ClientUnderTest, testInstance } from './testing/client-under-test.ts';
+import { RegistryClientUnderTest, testInstance } from './testing/client-under-test.ts';
 import { connectToRedis, redisUrl, removeKeys, uniqueKeyPrefix } from './testing/redis-under-test.ts';
-import { RawWatch } from './testing/registry-under-test.ts';
+import { RawWatchClient } from './testing/registry-under-test.ts';
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
 const main = path.join(import.meta.dirname, 'main.ts');
 const processes: RegistryProcess[] = [];
-const clients: ClientUnderTest[] = [];
-const watches: RawWatch[] = [];
+const clients: RegistryClientUnderTest[] = [];
+const watches: RawWatchClient[] = [];
 let prefix = '';
 
 beforeAll(async () => {
@@ -63,8 +63,8 @@ class RegistryProcess {
     await exited;
   }
 
-  watch(lastEventId?: string): RawWatch {
-    const watch = new RawWatch(`${this.address}/v1/watch`, lastEventId);
+  watch(lastEventId?: string): RawWatchClient {
+    const watch = new RawWatchClient(`${this.address}/v1/watch`, lastEventId);
     watches.push(watch);
     return watch;
   }
@@ -83,12 +83,12 @@ class RegistryProcess {
 
 const until = (check: () => void | Promise<void>): Promise<void> =>
   vi.waitFor(check, { timeout: 15_000, interval: 10 });
-const names = (watch: RawWatch): string[] => watch.events.map(({ event }) => event);
-const revisions = (watch: RawWatch): number[] =>
+const names = (watch: RawWatchClient): string[] => watch.events.map(({ event }) => event);
+const revisions = (watch: RawWatchClient): number[] =>
   watch.events.filter(({ event }) => event === 'change').map(({ data }) => data.revision);
 
-function startClient(registries: readonly RegistryProcess[], watch = 'a'): ClientUnderTest {
-  const client = new ClientUnderTest(
+function startClient(registries: readonly RegistryProcess[], watch = 'a'): RegistryClientUnderTest {
+  const client = new RegistryClientUnderTest(
     registries.map(({ address }) => address),
     { watch },
   );

@@ -17,12 +17,12 @@ import {
   type RegistryStore,
   serviceName,
 } from '../../network/registry/index.ts';
-import { addClassicRegistration, type ClassicRegistrationHooks } from './classic/routes.ts';
-import { openStore, type StoreSettings } from './open-store.ts';
+import { addProbedRegistrationRoute, type ProbedRegistrationHooks } from './classic/routes.ts';
+import { openRegistryStore, type RegistryStoreSettings } from './open-store.ts';
 import { listInstances, putInstance, removeInstance } from './store-calls.ts';
 import { WatchStreams } from './watch-streams.ts';
 
-export interface RegistryServiceOptions extends StoreSettings {
+export interface RegistryServiceOptions extends RegistryStoreSettings {
   /** How long a watcher may take to read what it was sent. */
   readonly watcherTakeMs?: number | undefined;
 }
@@ -35,14 +35,14 @@ export function registryService(options: RegistryServiceOptions = {}): ServiceDe
     limits: { bodyBytesMax: limits.bodyBytesMax },
     async http(app, context) {
       const { warmingMs, historyMax } = options;
-      const { store, enrolments } = await openStore(context, { warmingMs, historyMax });
+      const { store, enrolments } = await openRegistryStore(context, { warmingMs, historyMax });
       app.addHook('onClose', async () => store.close());
       const streams = new WatchStreams(store, {
         clock: context.host.clock,
         takeMs: options.watcherTakeMs,
         onSlow: (service, why) => context.log.warn('watcher cut off', { service, why }),
       });
-      const classic = await addClassicRegistration(app, store, context, enrolments);
+      const classic = await addProbedRegistrationRoute(app, store, context, enrolments);
       addReadRoutes(app, store, streams, classic);
       addWriteRoutes(app, store, context, classic);
       context.onDrain(() => streams.close());
@@ -58,7 +58,7 @@ function addReadRoutes(
   app: FastifyInstance,
   store: RegistryStore,
   streams: WatchStreams,
-  classic: ClassicRegistrationHooks,
+  classic: ProbedRegistrationHooks,
 ): void {
   app.get('/status', ({ host, socket }) => {
     const where = host === '' ? `${socket.localAddress}:${socket.localPort}` : host;
@@ -96,7 +96,7 @@ function addWriteRoutes(
   app: FastifyInstance,
   store: RegistryStore,
   { requireCaller }: ServiceContext,
-  { endProbing }: ClassicRegistrationHooks,
+  { endProbing }: ProbedRegistrationHooks,
 ): void {
   const internal = { onRequest: requireCaller('*') };
 

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { startEventStream } from '../../application/service/index.ts';
 import { limits } from '../../network/registry/index.ts';
-import type { EncodedFrame, FramesInFlight } from './frames-in-flight.ts';
+import type { EncodedFrame, UnreadWatchFrameTracker } from './frames-in-flight.ts';
 
 interface Unread {
   readonly frame: EncodedFrame;
@@ -12,14 +12,14 @@ interface Unread {
 /** One watcher's HTTP response, and its unread backlog. */
 export class WatchStream {
   readonly #response: ServerResponse;
-  readonly #frames: FramesInFlight;
+  readonly #frames: UnreadWatchFrameTracker;
   /** The unread frames, in send order, which is also the order in which they are read. */
   #unread: Unread[] = [];
   /** Excludes the initial frames, which have to get through whatever their size. */
   #queuedBytes = 0;
   #hasBegun = false;
 
-  constructor(response: ServerResponse, frames: FramesInFlight) {
+  constructor(response: ServerResponse, frames: UnreadWatchFrameTracker) {
     this.#response = response;
     this.#frames = frames;
   }

@@ -7,7 +7,7 @@ import {
   type WatchFrame,
   type WatchRequest,
 } from '../../network/registry/index.ts';
-import { FramesInFlight } from './frames-in-flight.ts';
+import { UnreadWatchFrameTracker } from './frames-in-flight.ts';
 import { storeUnavailable } from './store-calls.ts';
 import { WatchStream } from './watch-stream.ts';
 
@@ -33,7 +33,7 @@ export class WatchStreams {
   readonly #store: RegistryStore;
   readonly #options: WatchStreamsOptions;
   readonly #watches = new Set<Watch>();
-  readonly #frames = new FramesInFlight();
+  readonly #frames = new UnreadWatchFrameTracker();
   #isClosing = false;
 
   constructor(store: RegistryStore, options: WatchStreamsOptions) {

@@ -1,16 +1,20 @@
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../foundation/std/index.ts';
-import { type RawEvent, type RawWatch, RegistryUnderTest } from './testing/registry-under-test.ts';
+import {
+  type RawWatchClient,
+  type RawWatchEvent,
+  RegistryUnderTest,
+} from './testing/registry-under-test.ts';
 
 let registry: RegistryUnderTest;
-const watches: RawWatch[] = [];
+const watches: RawWatchClient[] = [];
 
 async function start(options: Parameters<typeof RegistryUnderTest.start>[0] = {}): Promise<void> {
   registry = await RegistryUnderTest.start(options);
 }
 
-function watch(path?: string, lastEventId?: string): RawWatch {
+function watch(path?: string, lastEventId?: string): RawWatchClient {
   const raw = registry.watch(path, lastEventId);
   watches.push(raw);
   return raw;
@@ -22,7 +26,7 @@ afterEach(async () => {
 });
 
 const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 10_000, interval: 5 });
-const names = (events: readonly RawEvent[]): string[] => events.map(({ event }) => event);
+const names = (events: readonly RawWatchEvent[]): string[] => events.map(({ event }) => event);
 
 describe('a watch stream', () => {
   it('sends a snapshot, then each change, then settled when the warm-up ends', async () => {
@@ -81,7 +85,7 @@ describe('resuming a watch', () => {
     const prng = new Prng(seed);
     await start();
     let raw = watch();
-    const seen: RawEvent[] = [];
+    const seen: RawWatchEvent[] = [];
     const changes = 300;
     for (let index = 1; index <= changes; index++) {
       await registry.put(`a-${index % 7}`, { port: index });

@@ -10,12 +10,12 @@ import {
 } from '../../storage/database/index.ts';
 import { limits } from './limits.ts';
 
-export interface Tables {
+export interface CoordinationSchema {
   holdfast_revocations: { number: number; user_id: string; until_ms: number };
   holdfast_notifications: { topic: string; token: string; sent_ms: number };
 }
 
-const migrations: Migrations<Tables> = [
+const migrations: Migrations<CoordinationSchema> = [
   [
     `CREATE TABLE holdfast_revocations (number BIGINT PRIMARY KEY, user_id TEXT NOT NULL,
       until_ms BIGINT NOT NULL)`,
@@ -25,7 +25,7 @@ const migrations: Migrations<Tables> = [
 ];
 
 /** The name under which the migrations of these tables are recorded. No service can have it. */
-export const coordinationOwner = 'holdfast';
+export const coordinationMigrationOwner = 'holdfast';
 
 interface CoordinationTablesOptions {
   readonly place: DatabasePlace;
@@ -41,7 +41,7 @@ interface CoordinationTablesOptions {
 export class CoordinationTables {
   readonly host: Host;
   readonly #options: CoordinationTablesOptions;
-  #opened: Promise<Database<Tables>> | undefined;
+  #opened: Promise<Database<CoordinationSchema>> | undefined;
   #loggedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: CoordinationTablesOptions) {
@@ -49,9 +49,9 @@ export class CoordinationTables {
     this.#options = options;
   }
 
-  open(): Promise<Database<Tables>> {
+  open(): Promise<Database<CoordinationSchema>> {
     const { place, ...options } = this.#options;
-    const schema = { owner: coordinationOwner, migrations };
+    const schema = { owner: coordinationMigrationOwner, migrations };
 
     this.#opened ??= outsideRequestContext(() => openDatabase(place, { ...options, schema })).catch(
       (error) => {

@@ -14,10 +14,10 @@ import {
 } from '../../network/calls/index.ts';
 import { outsideRequestContext } from '../../network/calls/serving/index.ts';
 import { openTunnel } from '../../operations/control/index.ts';
-import type { ServePlan } from './plan.ts';
+import type { ServicePlacementPlan } from './plan.ts';
 
-export interface DirectoryOptions {
-  readonly plan: ServePlan;
+export interface ServiceDirectoryOptions {
+  readonly plan: ServicePlacementPlan;
   readonly clusterKey: string;
   readonly hasIdentity: boolean;
 }
@@ -27,13 +27,13 @@ export interface DirectoryOptions {
  * of this process is reached in memory, and one of another `holdfast serve` through that one's port.
  */
 export class ServiceDirectory {
-  readonly #options: DirectoryOptions;
+  readonly #options: ServiceDirectoryOptions;
   readonly #expected: ReadonlySet<string>;
   readonly #running = new Map<string, ColocatedService>();
   readonly #ports = new Map<string, LocalPort>();
   readonly #watchers = new Set<{ readonly service: string; notify(): void }>();
 
-  constructor(options: DirectoryOptions) {
+  constructor(options: ServiceDirectoryOptions) {
     const { local, hasRoutes } = options.plan;
     this.#options = options;
     this.#expected = new Set([...local.map(({ service }) => service), ...(hasRoutes ? ['gateway'] : [])]);
@@ -67,7 +67,7 @@ export class ServiceDirectory {
     if (service.state === 'draining') throw new Error(`${name} is stopping`);
 
     withLocalPeer(socket, { caller, service: name, authority, hasIdentity: this.#options.hasIdentity });
-    acceptOutsideRequest(service, socket);
+    acceptExternalConnection(service, socket);
   }
 
   close(): void {
@@ -114,7 +114,7 @@ export class ServiceDirectory {
 }
 
 /** A connection carries many requests, so it must not inherit the context of the one that opened it. */
-export function acceptOutsideRequest(service: ColocatedService, socket: MemorySocket): void {
+export function acceptExternalConnection(service: ColocatedService, socket: MemorySocket): void {
   outsideRequestContext(() => {
     socket.adoptContext();
     service.acceptLocal(socket.asSocket);

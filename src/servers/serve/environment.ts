@@ -13,7 +13,10 @@ export interface ProcessSettings {
 }
 
 /** The variables that the config gives a service, with their placeholders filled. */
-export function configuredVariables(spec: ProcessSpec, settings: ProcessSettings): Record<string, string> {
+export function configuredEnvVariables(
+  spec: ProcessSpec,
+  settings: ProcessSettings,
+): Record<string, string> {
   const { environment, dataFolder, gateway } = settings;
   return fillVariables(
     { ...spec.env, ...spec.deploy?.env },
@@ -31,9 +34,9 @@ export function configuredVariables(spec: ProcessSpec, settings: ProcessSettings
  * service keeps its own database. Its files are where `run` has them if DATA_DIR is set, and else where `up`
  * has them.
  */
-export function serviceVariables(spec: ProcessSpec, settings: ProcessSettings): Variables {
+export function serviceEnvVariables(spec: ProcessSpec, settings: ProcessSettings): Variables {
   const { environment, dataFolder } = settings;
-  const own = configuredVariables(spec, settings);
+  const own = configuredEnvVariables(spec, settings);
   const hasFolder = Boolean(environment.HOLDFAST_DATA || environment.DATA_DIR);
 
   return {
@@ -65,7 +68,7 @@ export function unusedSqliteFile(service: string, variables: Variables): string 
  * Splits the config's variables into those that all services agree on, which can go into `process.env`, and
  * those that conflict.
  */
-export function commonVariables(all: readonly Readonly<Record<string, string>>[]): {
+export function partitionSharedEnvVariables(all: readonly Readonly<Record<string, string>>[]): {
   readonly common: ReadonlyMap<string, string>;
   readonly conflicting: readonly string[];
 } {

@@ -6,10 +6,10 @@ import { type Topology, withTrustedPeers } from '../../operations/topology/index
 import { fixedConfigSource } from '../gateway/config/source.ts';
 import { gatewayService } from '../gateway/service.ts';
 import type { ServiceDirectory } from './directory.ts';
-import type { StoredRevocations } from './revocations.ts';
+import type { DatabaseRevocationStore } from './revocations.ts';
 import { addTunnelEndpoint } from './tunnel-endpoint.ts';
 
-export interface FrontOptions {
+export interface ProcessGatewayOptions {
   readonly topology: Topology;
   /** The config's folder. */
   readonly folder: string;
@@ -19,7 +19,7 @@ export interface FrontOptions {
   readonly variables: Variables;
   readonly clusterKey: string;
   readonly directory: ServiceDirectory;
-  readonly revocations: StoredRevocations;
+  readonly revocations: DatabaseRevocationStore;
   /** Called when the port closes. The drain waits for its result. */
   onDrain(): Promise<unknown>;
 }
@@ -28,7 +28,7 @@ export interface FrontOptions {
  * Defines the service behind the process's one port: the gateway, plus a tunnel to the services for callers
  * with the cluster key.
  */
-export async function defineProcessGateway(options: FrontOptions): Promise<ServiceDefinition> {
+export async function defineProcessGateway(options: ProcessGatewayOptions): Promise<ServiceDefinition> {
   const { topology, folder, hasRoutes, variables, clusterKey } = options;
   const config = hasRoutes ? withTrustedPeers(topology.gateway, variables) : { routes: [] };
   const pages = config.pages?.map((page) => ({ ...page, files: resolve(folder, page.files) }));

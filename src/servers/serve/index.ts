@@ -1,3 +1,3 @@
-export { EmbeddedListener } from './listener.ts';
-export { ServedProcess } from './process.ts';
+export { EmbeddedRequestListener } from './listener.ts';
+export { MultiServiceProcess } from './process.ts';
 export { openProject, type ProjectSource } from './project.ts';

@@ -5,9 +5,9 @@ import { MemorySocket } from '../../foundation/local-sockets/index.ts';
 import { ignore } from '../../foundation/std/index.ts';
 import { isEncrypted } from '../../foundation/tls/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
-import { gatewayRules } from '../gateway/config/rules.ts';
+import { resolveGatewayRules } from '../gateway/config/rules.ts';
 import { RouteTable } from '../gateway/core/route-table.ts';
-import { acceptOutsideRequest } from './directory.ts';
+import { acceptExternalConnection } from './directory.ts';
 
 const { request: sendRequest } = process.getBuiltinModule('node:http');
 
@@ -16,12 +16,12 @@ const hopByHop: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'expe
 const framing: ReadonlySet<string> = new Set(['content-length', 'content-encoding', 'transfer-encoding']);
 
 /** Passes the requests of another `node:http` server to the gateway of this process. */
-export class EmbeddedListener {
+export class EmbeddedRequestListener {
   readonly #front: ColocatedService;
   readonly #table: RouteTable<never>;
 
   constructor(front: ColocatedService, config: GatewayConfig) {
-    const { routes, pages } = gatewayRules(config, {});
+    const { routes, pages } = resolveGatewayRules(config, {});
     this.#front = front;
     this.#table = new RouteTable([...routes, ...pages] as never[]);
   }
@@ -78,7 +78,7 @@ export class EmbeddedListener {
   #connect({ socket }: IncomingMessage): MemorySocket {
     const [outer, inner] = MemorySocket.pair();
     Object.assign(inner, { remoteAddress: socket.remoteAddress ?? '', encrypted: isEncrypted(socket) });
-    acceptOutsideRequest(this.#front, inner);
+    acceptExternalConnection(this.#front, inner);
     return outer;
   }
 }

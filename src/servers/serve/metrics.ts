@@ -1,7 +1,7 @@
 import type { Metric } from '../../foundation/telemetry/index.ts';
 
 /** Joins the metrics of several services into one list, in which each series names its service. */
-export function labelledByService(metricsBy: ReadonlyMap<string, readonly Metric[]>): Metric[] {
+export function mergeMetricsWithServiceLabel(metricsBy: ReadonlyMap<string, readonly Metric[]>): Metric[] {
   const joined = new Map<string, Metric>();
 
   for (const [service, metrics] of metricsBy) {

@@ -6,7 +6,7 @@ import { enableTypeScript } from '../../foundation/typescript/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 
 /** Imports a service's module, relative to the config's folder. Routes and callers use the config's name. */
-export async function loadDefinition(spec: ProcessSpec, folder: string): Promise<ServiceDefinition> {
+export async function loadServiceDefinition(spec: ProcessSpec, folder: string): Promise<ServiceDefinition> {
   const file = resolve(folder, must(spec.program?.module, 'the module of a service'));
   enableTypeScript();
 

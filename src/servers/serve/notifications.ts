@@ -3,7 +3,7 @@ import type { NotificationRelay } from '../../application/service/index.ts';
 import type { Timer } from '../../foundation/host/index.ts';
 import { outsideRequestContext } from '../../network/calls/serving/index.ts';
 import type { Database } from '../../storage/database/index.ts';
-import type { CoordinationTables, Tables } from './coordination-tables.ts';
+import type { CoordinationSchema, CoordinationTables } from './coordination-tables.ts';
 import { limits } from './limits.ts';
 
 interface Watched {
@@ -19,12 +19,12 @@ const signalTopic = 'notifications';
  * each notification gives it a new token. A process reads the rows of the topics that it watches, and wakes
  * the watchers of those that have changed.
  */
-export class StoredNotifications {
+export class DatabaseNotificationBus {
   readonly #tables: CoordinationTables;
   readonly #watched = new Map<string, Watched>();
   readonly #unsent = new Set<string>();
   #sending: Promise<void> | undefined;
-  #listensAt: Database<Tables> | undefined;
+  #listensAt: Database<CoordinationSchema> | undefined;
   #isPolling = false;
   #isSignalled = false;
   #timer: Timer | undefined;
@@ -139,7 +139,7 @@ export class StoredNotifications {
     }
   }
 
-  async #open(): Promise<Database<Tables>> {
+  async #open(): Promise<Database<CoordinationSchema>> {
     const database = await this.#tables.open();
     if (this.#listensAt === database) return database;
 

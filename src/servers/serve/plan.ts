@@ -4,7 +4,7 @@ import { tlsVariables } from '../../foundation/tls/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 
 /** Which services this process runs, and where it finds the others. */
-export interface ServePlan {
+export interface ServicePlacementPlan {
   /** The first instance of each service that runs here. */
   readonly local: readonly ProcessSpec[];
   /** Whether this process serves the gateway's routes. A process for separate services does not. */
@@ -21,11 +21,11 @@ const useUp = 'or use holdfast up or holdfast run';
  * Plans the main process, or with `only` a process for separate services. Throws `failed_precondition` with a
  * line for everything in the config that cannot run this way.
  */
-export function planServedProcess(
+export function planServicePlacement(
   topology: Topology,
   only: readonly string[],
   environment: Variables,
-): ServePlan {
+): ServicePlacementPlan {
   const { separate = {}, url = [] } = topology.serve ?? {};
   const policies = Object.entries(topology.gateway.services ?? {});
   const external = new Map(policies.flatMap(([name, policy]) => (policy?.url ? [[name, policy.url]] : [])));
@@ -92,7 +92,11 @@ function gatewayProblems({ gateway, processes }: Topology): string[] {
   return problems;
 }
 
-function networkProblems(topology: Topology, { remote }: ServePlan, environment: Variables): string[] {
+function networkProblems(
+  topology: Topology,
+  { remote }: ServicePlacementPlan,
+  environment: Variables,
+): string[] {
   const { network, production } = topology;
   const problems: string[] = [];
   if (tlsVariables.some((name) => environment[name])) {

@@ -14,25 +14,25 @@ import { describeError, HoldfastError, must } from '../../foundation/std/index.t
 import type { Logger, Metric } from '../../foundation/telemetry/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 import { databasePlace, ProcessConnections } from '../../storage/database/index.ts';
-import { CoordinationTables, coordinationOwner } from './coordination-tables.ts';
+import { CoordinationTables, coordinationMigrationOwner } from './coordination-tables.ts';
 import { ServiceDirectory } from './directory.ts';
 import {
-  commonVariables,
-  configuredVariables,
+  configuredEnvVariables,
   exportToProcessEnv,
   type ProcessSettings,
-  serviceVariables,
+  partitionSharedEnvVariables,
+  serviceEnvVariables,
   unusedSqliteFile,
 } from './environment.ts';
 import { defineProcessGateway } from './front.ts';
 import { limits } from './limits.ts';
-import { labelledByService } from './metrics.ts';
-import { loadDefinition } from './modules.ts';
-import { StoredNotifications } from './notifications.ts';
-import { planServedProcess, type ServePlan } from './plan.ts';
-import { StoredRevocations } from './revocations.ts';
+import { mergeMetricsWithServiceLabel } from './metrics.ts';
+import { loadServiceDefinition } from './modules.ts';
+import { DatabaseNotificationBus } from './notifications.ts';
+import { planServicePlacement, type ServicePlacementPlan } from './plan.ts';
+import { DatabaseRevocationStore } from './revocations.ts';
 
-export interface ServedProcessOptions extends Pick<StartOptions, 'onBug'> {
+export interface MultiServiceProcessOptions extends Pick<StartOptions, 'onBug'> {
   readonly topology: Topology;
   /** The config's folder, and the folder for data. */
   readonly folder: string;
@@ -50,26 +50,26 @@ export interface ServedProcessOptions extends Pick<StartOptions, 'onBug'> {
 }
 
 /** The services of a config and their gateway, running in this process. */
-export class ServedProcess {
+export class MultiServiceProcess {
   readonly directory: ServiceDirectory;
   readonly clusterKey: string;
-  readonly #options: ServedProcessOptions;
-  readonly #plan: ServePlan;
+  readonly #options: MultiServiceProcessOptions;
+  readonly #plan: ServicePlacementPlan;
   readonly #settings: ProcessSettings;
   readonly #gatewaySpec: ProcessSpec;
   readonly #log: Logger;
   readonly #connections: ProcessConnections;
   readonly #tables: CoordinationTables;
-  readonly #notifications: StoredNotifications;
-  readonly #revocations: StoredRevocations;
+  readonly #notifications: DatabaseNotificationBus;
+  readonly #revocations: DatabaseRevocationStore;
   readonly #services: ColocatedService[] = [];
   #front: ColocatedService | undefined;
   #unexport: (() => void) | undefined;
   #drained: Promise<void> | undefined;
 
   /** Resolves when every service is ready and the port is open. After a failure nothing is left running. */
-  static async start(options: ServedProcessOptions): Promise<ServedProcess> {
-    const served = new ServedProcess(options);
+  static async start(options: MultiServiceProcessOptions): Promise<MultiServiceProcess> {
+    const served = new MultiServiceProcess(options);
     try {
       await served.#startServices();
       await served.#startFront();
@@ -80,10 +80,10 @@ export class ServedProcess {
     }
   }
 
-  private constructor(options: ServedProcessOptions) {
+  private constructor(options: MultiServiceProcessOptions) {
     const { topology, host, dataFolder, address } = options;
     this.#options = options;
-    this.#plan = planServedProcess(topology, options.only ?? [], options.environment);
+    this.#plan = planServicePlacement(topology, options.only ?? [], options.environment);
 
     // Without a configured cluster key, a random one is used. No client can know it, so the internal
     // endpoints refuse all clients.
@@ -96,16 +96,16 @@ export class ServedProcess {
       gateway: address?.port ? `127.0.0.1:${address.port}` : undefined,
     };
     this.#gatewaySpec = topology.processes.find(({ role }) => role === 'gateway') ?? absentGateway;
-    this.#log = serviceLogger({ name: coordinationOwner }, host, given);
+    this.#log = serviceLogger({ name: coordinationMigrationOwner }, host, given);
 
     const hasIdentity = topology.network?.serviceIdentity === true;
     this.directory = new ServiceDirectory({ plan: this.#plan, clusterKey: this.clusterKey, hasIdentity });
     this.#connections = new ProcessConnections(environment.DATABASE_URL?.trim() || undefined);
 
-    const place = databasePlace(coordinationOwner, this.#sharedVariables());
+    const place = databasePlace(coordinationMigrationOwner, this.#sharedVariables());
     this.#tables = new CoordinationTables({ place, host, log: this.#log, connections: this.#connections });
-    this.#notifications = new StoredNotifications(this.#tables);
-    this.#revocations = new StoredRevocations(this.#tables);
+    this.#notifications = new DatabaseNotificationBus(this.#tables);
+    this.#revocations = new DatabaseRevocationStore(this.#tables);
   }
 
   /** The gateway. */
@@ -128,8 +128,8 @@ export class ServedProcess {
     const { folder, definitions } = this.#options;
 
     // A module may read `process.env` as it loads.
-    const { common, conflicting } = commonVariables(
-      local.map((spec) => configuredVariables(spec, this.#settings)),
+    const { common, conflicting } = partitionSharedEnvVariables(
+      local.map((spec) => configuredEnvVariables(spec, this.#settings)),
     );
     this.#unexport = exportToProcessEnv(common);
     for (const name of conflicting) {
@@ -141,7 +141,7 @@ export class ServedProcess {
 
     const loaded: [ProcessSpec, ServiceDefinition][] = [];
     for (const spec of local) {
-      loaded.push([spec, definitions?.get(spec.service) ?? (await loadDefinition(spec, folder))]);
+      loaded.push([spec, definitions?.get(spec.service) ?? (await loadServiceDefinition(spec, folder))]);
     }
 
     // They start together, because one may call another as it starts.
@@ -159,7 +159,7 @@ export class ServedProcess {
   async #startService(spec: ProcessSpec, definition: ServiceDefinition): Promise<void> {
     const { host, onBug, databaseFor } = this.#options;
     const { name } = definition;
-    const env = { ...serviceVariables(spec, this.#settings), ...(await databaseFor?.(definition)) };
+    const env = { ...serviceEnvVariables(spec, this.#settings), ...(await databaseFor?.(definition)) };
 
     const file = definition.database && unusedSqliteFile(name, env);
     if (file) this.#log.warn({ error: `${name} uses DATABASE_URL, and so not its data in ${file}.` });
@@ -183,7 +183,7 @@ export class ServedProcess {
     const { directory, clusterKey } = this;
     const hasPort = address !== undefined;
     const place = { PORT: String(address?.port ?? 0), HOST: address?.host };
-    const variables = { ...serviceVariables(this.#gatewaySpec, this.#settings), ...place };
+    const variables = { ...serviceEnvVariables(this.#gatewaySpec, this.#settings), ...place };
 
     const definition = await defineProcessGateway({
       ...{ topology, folder, hasPort, variables, clusterKey, directory },
@@ -211,16 +211,20 @@ export class ServedProcess {
   #sharedVariables(): Variables {
     if (this.#options.databaseFor !== undefined) return { HOLDFAST_DATA: ':memory:' };
 
-    const spec = { ...absentGateway, service: coordinationOwner, instance: coordinationOwner };
-    const variables = serviceVariables(spec, this.#settings);
-    const urls = this.#plan.local.map((each) => serviceVariables(each, this.#settings).DATABASE_URL);
+    const spec = {
+      ...absentGateway,
+      service: coordinationMigrationOwner,
+      instance: coordinationMigrationOwner,
+    };
+    const variables = serviceEnvVariables(spec, this.#settings);
+    const urls = this.#plan.local.map((each) => serviceEnvVariables(each, this.#settings).DATABASE_URL);
     return { ...variables, DATABASE_URL: [variables.DATABASE_URL, ...urls].find(Boolean) };
   }
 
   async #metrics(ofGateway: readonly Metric[]): Promise<Metric[]> {
     const metricsBy = new Map([['gateway', ofGateway]]);
     for (const { name, context } of this.#services) metricsBy.set(name, await context.meter.collectAll());
-    return labelledByService(metricsBy);
+    return mergeMetricsWithServiceLabel(metricsBy);
   }
 
   #finishWork(): Promise<unknown> {

@@ -4,12 +4,12 @@ import type { TypedService } from '../../application/api/index.ts';
 import type { ServiceDefinition } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { type AnyConfig, loadTopology, resolveTopology } from '../../operations/topology/index.ts';
-import type { ServedProcessOptions } from './process.ts';
+import type { MultiServiceProcessOptions } from './process.ts';
 
 /** A config, the path or URL of its file, or a list of services that get the default routes. */
 export type ProjectSource = AnyConfig | string | URL | readonly ServiceDefinition[];
 
-type Project = Pick<ServedProcessOptions, 'topology' | 'folder' | 'definitions'>;
+type Project = Pick<MultiServiceProcessOptions, 'topology' | 'folder' | 'definitions'>;
 
 /** The paths in a config that is given as an object are relative to `folder`. */
 export async function openProject(source: ProjectSource, folder = process.cwd()): Promise<Project> {

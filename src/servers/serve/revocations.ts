@@ -9,7 +9,7 @@ type Apply = (user: string, untilMs: number) => void;
  * Stores revocations in the database, where every `holdfast serve` process finds them, including one that
  * starts later.
  */
-export class StoredRevocations implements RevocationStore {
+export class DatabaseRevocationStore implements RevocationStore {
   readonly #tables: CoordinationTables;
   #lastNumber = 0;
   #timer: Timer | undefined;

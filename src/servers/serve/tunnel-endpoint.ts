@@ -6,14 +6,14 @@ import { keyCheck, type ServiceContext } from '../../application/service/index.t
 import { MemorySocket } from '../../foundation/local-sockets/index.ts';
 import { ignore } from '../../foundation/std/index.ts';
 import {
-  type ServedServiceList,
-  servedServicesPath,
-  spliceTunnel,
+  type HostedServiceList,
+  hostedServicesPath,
+  pipeSocketThroughTunnel,
   tunnelBytesMax,
 } from '../../operations/control/index.ts';
 import type { ServiceDirectory } from './directory.ts';
 
-const tunnelTarget = new RegExp(`^${servedServicesPath}/([a-z0-9-]+)\\?caller=([a-z0-9-]+)$`);
+const tunnelTarget = new RegExp(`^${hostedServicesPath}/([a-z0-9-]+)\\?caller=([a-z0-9-]+)$`);
 
 /**
  * Lets holders of the cluster key reach the services of this process through its one port: operators, and
@@ -29,7 +29,7 @@ export function addTunnelEndpoint(
   const since = new Date(host.clock.wallMs()).toISOString();
   let server: WebSocketServer | undefined;
 
-  app.get(servedServicesPath, { onRequest: requireKey }, (): ServedServiceList => {
+  app.get(hostedServicesPath, { onRequest: requireKey }, (): HostedServiceList => {
     const services = directory.services.map(({ name, instance, state }) => ({ name, instance, state }));
     return { since, services };
   });
@@ -53,7 +53,7 @@ export function addTunnelEndpoint(
       clientTracking: false,
       maxPayload: tunnelBytesMax,
     });
-    server.handleUpgrade(request, socket, head, (tunnel) => spliceTunnel(tunnel, outer));
+    server.handleUpgrade(request, socket, head, (tunnel) => pipeSocketThroughTunnel(tunnel, outer));
   };
 
   context.acceptWebSockets((request, socket, head) => {

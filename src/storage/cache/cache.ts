@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError, ignore, type Observe } from '../../foundation/std/index.ts';
-import { CacheStore, type Loaded, type WaitingReader } from './core/cache-store.ts';
+import { CacheStore, type Loaded, type WaitingCacheReader } from './core/cache-store.ts';
 import type { CacheEvent } from './events.ts';
 
 export interface CacheOptions {
@@ -34,7 +34,7 @@ export interface CacheEntry<Value> {
 /** Loads a value and calls `done` once, synchronously or later. */
 export type Load<Value> = (done: (loaded: Loaded<Value>) => void) => void;
 
-interface Waiting<Value> extends WaitingReader {
+interface Waiting<Value> extends WaitingCacheReader {
   readonly load: Load<Value>;
   readonly done: (loaded: Loaded<Value>) => void;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
-import { originName } from './testing/origin.ts';
+import { cacheOriginHostName } from './testing/origin.ts';
 import { CacheSimulation } from './testing/world.ts';
 
 const { leaseMs } = limits;
@@ -37,7 +37,7 @@ describe('caches subscribed to an invalidation source', () => {
 
   it('a partitioned cache stops serving when its lease ends, which bounds the write delay', () => {
     const world = readingWorld();
-    const cut = world.simulation.partition([originName], ['one']);
+    const cut = world.simulation.partition([cacheOriginHostName], ['one']);
     const waitedMs = world.write('a');
     expect(waitedMs).toBeGreaterThan(leaseMs / 2);
     expect(waitedMs).toBeLessThan(leaseMs + soonMs);
@@ -58,8 +58,8 @@ describe('caches subscribed to an invalidation source', () => {
 
   it('a cache serves no stale value during a one-way partition', () => {
     for (const [from, to] of [
-      [originName, 'one'],
-      ['one', originName],
+      [cacheOriginHostName, 'one'],
+      ['one', cacheOriginHostName],
     ] as const) {
       const world = readingWorld();
       world.simulation.partition([from], [to], { oneWay: true });
@@ -70,11 +70,11 @@ describe('caches subscribed to an invalidation source', () => {
 
   it('a cache serves no stale value when clocks drift by 5 percent', () => {
     const world = readingWorld();
-    world.simulation.host(originName).setClockRate(1.05);
+    world.simulation.host(cacheOriginHostName).setClockRate(1.05);
     world.simulation.host('one').setClockRate(0.95);
     world.simulation.runFor(5_000);
     expect(world.read('one', 'a')).toBe(1);
-    world.simulation.partition([originName], ['one']);
+    world.simulation.partition([cacheOriginHostName], ['one']);
     world.write('a');
     expect(world.read('one', 'a')).toBeUndefined();
   });
@@ -110,8 +110,8 @@ describe('a paused cache process', () => {
 describe('InvalidationSource', () => {
   it('waits after a restart until the leases of its previous incarnation expire', () => {
     const world = readingWorld();
-    world.simulation.host(originName).crash('process');
-    world.simulation.host(originName).restart();
+    world.simulation.host(cacheOriginHostName).crash('process');
+    world.simulation.host(cacheOriginHostName).restart();
     const { cache } = world.reader('one');
     // This write was not yet published when the source crashed.
     world.ledger.write('a');
@@ -148,7 +148,7 @@ describe('InvalidationSource', () => {
     const world = readingWorld();
     const { source } = world.origin;
     const story: string[] = [];
-    world.simulation.partition([originName], ['one']);
+    world.simulation.partition([cacheOriginHostName], ['one']);
     source.publish(['a'], () => story.push('done'));
     source.close(() => story.push('closed'));
     world.until(() => story.length === 2, 'it closes');

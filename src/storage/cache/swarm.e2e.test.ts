@@ -10,8 +10,8 @@ import {
 } from '../../verification/simulator/index.ts';
 import type { CacheStatistics, FeedEvent } from './index.ts';
 import { StaleReadChecker } from './testing/ledger.ts';
-import { originName, SimulatedOrigin } from './testing/origin.ts';
-import { CachedReader } from './testing/reader.ts';
+import { cacheOriginHostName, SimulatedCacheOrigin } from './testing/origin.ts';
+import { SimulatedCacheReader } from './testing/reader.ts';
 
 const readers = ['one', 'two', 'three'];
 const keys = ['a', 'b', 'c', 'd', 'e', 'f'];
@@ -25,21 +25,21 @@ const kinds: readonly FaultKind[] = [
 class CacheSwarm implements Subject {
   readonly #simulation: Simulation;
   readonly #ledger = new StaleReadChecker();
-  readonly #lives: CachedReader[] = [];
+  readonly #lives: SimulatedCacheReader[] = [];
   #isLoading = true;
   #acknowledged = 0;
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
-    simulation.host(originName).boot((host) => {
-      const origin = new SimulatedOrigin(simulation, host, this.#ledger);
+    simulation.host(cacheOriginHostName).boot((host) => {
+      const origin = new SimulatedCacheOrigin(simulation, host, this.#ledger);
       this.#repeat(host.clock.setTimer.bind(host.clock), 100, () => {
         origin.write(this.#key(), () => this.#acknowledged++);
       });
     });
     for (const name of readers) {
       simulation.host(name).boot((host) => {
-        const reader = new CachedReader(simulation, host, name, this.#ledger);
+        const reader = new SimulatedCacheReader(simulation, host, name, this.#ledger);
         this.#lives.push(reader);
         // Reads use the host's own timers, so that a paused process reads its cache as soon as it resumes.
         this.#repeat(host.clock.setTimer.bind(host.clock), 20, () => reader.read(this.#key()));

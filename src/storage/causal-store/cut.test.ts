@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
-import { addressOf, CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
+import { CausalStoreTestCluster, causalTokenOf, replicaAddressOf } from './testing/cluster.ts';
 
 /** Runs until the replica hears from every peer again, and returns the time of each contact by address. */
 function contactsOf(cluster: CausalStoreTestCluster, name: string): Map<string, number> {
@@ -43,7 +43,7 @@ describe('after a partition heals', () => {
     const firsts = cluster
       .eventsOf('r3', 'exchange')
       .filter(({ atMs, isFirstAfterCut }) => atMs > beganMs && isFirstAfterCut === true);
-    expect(firsts.map(({ peer }) => peer).sort()).toEqual(['r1', 'r2'].map(addressOf));
+    expect(firsts.map(({ peer }) => peer).sort()).toEqual(['r1', 'r2'].map(replicaAddressOf));
     for (const { atMs, peer } of firsts) {
       const sinceMs = atMs - (contacts.get(String(peer)) ?? 0);
       expect(sinceMs).toBeGreaterThanOrEqual(2_500);
@@ -94,7 +94,7 @@ describe('the view', () => {
       const cluster = CausalStoreTestCluster.ready(3);
       cluster.runFor(2_000);
       cluster.host('r3').crash(kind);
-      const living = ['r1', 'r2'].map(addressOf);
+      const living = ['r1', 'r2'].map(replicaAddressOf);
       cluster.until(() => cluster.store('r1').view().length === 2, 'r3 is out of the view', 6_000);
       expect(cluster.store('r1').view()).toEqual(living);
       expect(cluster.store('r1').members).toBe(3);
@@ -104,8 +104,12 @@ describe('the view', () => {
   it('the view includes a new or restarted replica within 3 s', () => {
     const cluster = CausalStoreTestCluster.ready(3);
     cluster.boot('r4', [...cluster.names, 'r4']);
-    const everybody = [...cluster.names, 'r4'].map(addressOf);
-    cluster.until(() => cluster.store('r1').view().includes(addressOf('r4')), 'r4 is in the view', 3_000);
+    const everybody = [...cluster.names, 'r4'].map(replicaAddressOf);
+    cluster.until(
+      () => cluster.store('r1').view().includes(replicaAddressOf('r4')),
+      'r4 is in the view',
+      3_000,
+    );
     cluster.until(
       () => cluster.isUp('r4') && cluster.store('r4').view().length === 4,
       'r4 sees all',
@@ -113,18 +117,18 @@ describe('the view', () => {
     );
     expect(cluster.store('r4').view()).toEqual(everybody);
     cluster.host('r2').crash('process');
-    cluster.until(() => !cluster.store('r1').view().includes(addressOf('r2')), 'r2 is out', 6_000);
+    cluster.until(() => !cluster.store('r1').view().includes(replicaAddressOf('r2')), 'r2 is out', 6_000);
     cluster.restart('r2');
-    cluster.until(() => cluster.store('r1').view().includes(addressOf('r2')), 'r2 is back', 3_000);
+    cluster.until(() => cluster.store('r1').view().includes(replicaAddressOf('r2')), 'r2 is back', 3_000);
   });
 
   it('the view includes listed members that were never seen until the startup grace period ends', () => {
     const cluster = new CausalStoreTestCluster(0);
     cluster.boot('r1', ['r1', 'r2']);
     cluster.until(() => cluster.isUp('r1'), 'it is up');
-    expect(cluster.store('r1').view()).toEqual(['r1', 'r2'].map(addressOf));
+    expect(cluster.store('r1').view()).toEqual(['r1', 'r2'].map(replicaAddressOf));
     cluster.runFor(limits.graceMs + 100);
-    expect(cluster.store('r1').view()).toEqual([addressOf('r1')]);
+    expect(cluster.store('r1').view()).toEqual([replicaAddressOf('r1')]);
   });
 
   it('the view excludes a replica removed by a peer that had no direct contact since its restart', () => {
@@ -139,7 +143,7 @@ describe('the view', () => {
     cut.mend();
     cluster.runFor(20_000);
     for (const name of ['r2', 'r3']) {
-      expect(cluster.store(name).view()).toEqual(['r2', 'r3'].map(addressOf));
+      expect(cluster.store(name).view()).toEqual(['r2', 'r3'].map(replicaAddressOf));
     }
   });
 
@@ -161,7 +165,7 @@ describe('the view', () => {
     cluster.until(() => cluster.get('r1', 'only', only).kind === 'found', 'what r3 wrote alone is there');
     expect(cluster.get('r1', 'early', early).kind).toBe('found');
     cluster.untilEqual();
-    expect(cluster.store('r3').view()).toEqual(['r1', 'r2', 'r3'].map(addressOf));
+    expect(cluster.store('r3').view()).toEqual(['r1', 'r2', 'r3'].map(replicaAddressOf));
   });
 
   it('the view includes a joiner that first contacted a removed replica', () => {
@@ -173,7 +177,7 @@ describe('the view', () => {
     cluster.boot('r4', ['r1', 'r2', 'r3', 'r4']);
     cluster.until(() => cluster.isUp('r4'), 'r4 is up');
     cluster.until(() => cluster.get('r4', 'a', written).kind === 'found', 'r4 has what the members have');
-    expect(cluster.store('r3').view()).toEqual(['r2', 'r3', 'r4'].map(addressOf));
+    expect(cluster.store('r3').view()).toEqual(['r2', 'r3', 'r4'].map(replicaAddressOf));
   });
 
   it('the view excludes a replica that an operator removed until it is added again', () => {
@@ -183,7 +187,7 @@ describe('the view', () => {
     cluster.until(() => cluster.eventsOf('r3', 'fenced').length > 0, 'r3 is told');
     const written = cluster.put('r3', 'a', 1);
     cluster.runFor(30_000);
-    expect(cluster.store('r2').view()).toEqual(['r1', 'r2'].map(addressOf));
+    expect(cluster.store('r2').view()).toEqual(['r1', 'r2'].map(replicaAddressOf));
     // Each peer repeats the verdict on every connection, so the report is rate-limited.
     expect(cluster.eventsOf('r3', 'fenced').length).toBe(2);
     expect(cluster.get('r2', 'a', causalTokenOf(written))).toEqual({ kind: 'uncovered' });
@@ -192,7 +196,7 @@ describe('the view', () => {
       () => cluster.get('r2', 'a', causalTokenOf(written)).kind === 'found',
       'its write is back',
     );
-    expect(cluster.store('r1').view()).toEqual(['r1', 'r2', 'r3'].map(addressOf));
+    expect(cluster.store('r1').view()).toEqual(['r1', 'r2', 'r3'].map(replicaAddressOf));
   });
 });
 

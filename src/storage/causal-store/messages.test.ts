@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import * as messages from './messages.ts';
-import { parseDot, parseVector, testId } from './testing/records.ts';
+import { parseRecordId, parseVersionVector, testId } from './testing/records.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
@@ -10,7 +10,7 @@ const greeting = {
   node: testId('1'),
   start: 2,
   origin: testId('a'),
-  applied: parseVector('a5 b300'),
+  applied: parseVersionVector('a5 b300'),
 };
 const setBy = { rank: 2, stamp: 300, origin: testId('b'), sequence: 4 };
 const verdict = {
@@ -18,7 +18,7 @@ const verdict = {
   listed: true,
   presenceBy: setBy,
   bindingBy: undefined,
-  forgotten: parseDot('a300'),
+  forgotten: parseRecordId('a300'),
 } as const;
 const records = {
   epoch: 3,
@@ -31,31 +31,37 @@ const golden = [
   [
     'greeting',
     greeting,
-    messages.encodeGreeting(greeting),
-    messages.decodeGreeting,
+    messages.encodeHandshakeMessage(greeting),
+    messages.decodeHandshakeMessage,
     '01000772313a38303930111111111111111102aaaaaaaaaaaaaaaa02aaaaaaaaaaaaaaaa05bbbbbbbbbbbbbbbbac02',
   ],
   [
     'verdict',
     verdict,
-    messages.encodeVerdict(verdict),
-    messages.decodeVerdict,
+    messages.encodeHandshakeVerdict(verdict),
+    messages.decodeHandshakeVerdict,
     '01010102ac02106262626262626262626262626262626204' + '00' + '01aaaaaaaaaaaaaaaaac02',
   ],
   [
     'pull',
-    { epoch: 3, accepted: parseVector('a5') },
-    messages.encodePull({ epoch: 3, accepted: parseVector('a5') }),
-    messages.decodePull,
+    { epoch: 3, accepted: parseVersionVector('a5') },
+    messages.encodePullRecordsRequest({ epoch: 3, accepted: parseVersionVector('a5') }),
+    messages.decodePullRecordsRequest,
     '0301aaaaaaaaaaaaaaaa05',
   ],
   ['records', records, messages.encodeRecords(records), messages.decodeRecords, '03010101020203'],
-  ['ack', parseDot('a7'), messages.encodeAck(parseDot('a7')), messages.decodeAck, 'aaaaaaaaaaaaaaaa07'],
+  [
+    'ack',
+    parseRecordId('a7'),
+    messages.encodeAck(parseRecordId('a7')),
+    messages.decodeAck,
+    'aaaaaaaaaaaaaaaa07',
+  ],
   [
     'join',
     { epoch: 2, node: testId('c') },
-    messages.encodeJoin({ epoch: 2, node: testId('c') }),
-    messages.decodeJoin,
+    messages.encodeJoinRequest({ epoch: 2, node: testId('c') }),
+    messages.decodeJoinRequest,
     '02cccccccccccccccc',
   ],
   [
@@ -79,9 +85,9 @@ describe('messages between replicas', () => {
   });
 
   it('messages decode a greeting of another protocol version as foreign without reading its body', () => {
-    const bytes = messages.encodeGreeting(greeting);
+    const bytes = messages.encodeHandshakeMessage(greeting);
     bytes[0] = 2;
-    expect(messages.decodeGreeting(bytes.subarray(0, 1))).toBeUndefined();
+    expect(messages.decodeHandshakeMessage(bytes.subarray(0, 1))).toBeUndefined();
   });
 
   it('messages round-trip every judgement', () => {
@@ -93,7 +99,7 @@ describe('messages between replicas', () => {
         bindingBy: setBy,
         forgotten: undefined,
       };
-      expect(messages.decodeVerdict(messages.encodeVerdict(each))).toEqual(each);
+      expect(messages.decodeHandshakeVerdict(messages.encodeHandshakeVerdict(each))).toEqual(each);
     }
   });
 
@@ -102,7 +108,7 @@ describe('messages between replicas', () => {
     ['a sequence out of range', { ...setBy, sequence: 2 ** 48 + 1 }],
     ['an invalid origin', { ...setBy, origin: 'b' }],
   ])('messages reject a verdict whose register version has %s', (_, bindingBy) => {
-    const bytes = messages.encodeVerdict({ ...verdict, bindingBy });
-    expect(() => messages.decodeVerdict(bytes)).toThrow('set by an invalid node');
+    const bytes = messages.encodeHandshakeVerdict({ ...verdict, bindingBy });
+    expect(() => messages.decodeHandshakeVerdict(bytes)).toThrow('set by an invalid node');
   });
 });

@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import { highestRank, type RegisterWrite } from './core/members.ts';
-import type { Dot } from './core/record.ts';
+import { highestMembershipWriteRank, type MembershipWriteVersion } from './core/members.ts';
+import type { CausalRecordId } from './core/record.ts';
 import { limits } from './limits.ts';
-import { readDot, readVector, wireVersion, writeDot, writeVector } from './wire.ts';
+import { readRecordId, readVersionVector, wireVersion, writeRecordId, writeVersionVector } from './wire.ts';
 
 /** The messages that replicas exchange over a link. The numbers are part of the wire format. */
 export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
@@ -11,7 +11,7 @@ export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5,
 export const snapshotStreamKind = 1;
 
 /** The sender's identity and applied vector. It is the first message, and is repeated when either changes. */
-export interface PeerGreeting {
+export interface PeerHandshakeMessage {
   readonly group: number;
   readonly address: string;
   readonly node: string;
@@ -24,29 +24,29 @@ export interface PeerGreeting {
  * The receiver's judgement of a greeting. `open`: records are exchanged. `rejoin`: the peer must return
  * through a snapshot. `fenced`: an operator has removed it. `foreign`: it is of another group or version.
  */
-export type GreetingVerdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
+export type HandshakeVerdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
 
-export interface VerdictMessage {
-  readonly judgement: GreetingVerdict;
+export interface HandshakeVerdictMessage {
+  readonly judgement: HandshakeVerdict;
   /** Whether the sender knows the receiver's address as a member. */
   readonly listed: boolean;
   /**
    * The sender's latest writes to the receiver's membership and to the node at its address. Undefined if the
    * sender has never heard of the address.
    */
-  readonly presenceBy: RegisterWrite | undefined;
-  readonly bindingBy: RegisterWrite | undefined;
+  readonly presenceBy: MembershipWriteVersion | undefined;
+  readonly bindingBy: MembershipWriteVersion | undefined;
   /**
    * If the peer's disk is an old copy, a record that it once reported as applied but lacked in its greeting.
    */
-  readonly forgotten: Dot | undefined;
+  readonly forgotten: CausalRecordId | undefined;
 }
 
 /**
  * Requests the records that the sender lacks. Responses carry this epoch; those of earlier epochs are
  * ignored.
  */
-export interface PullRequest {
+export interface PullRecordsRequest {
   readonly epoch: number;
   readonly accepted: ReadonlyMap<string, number>;
 }
@@ -62,19 +62,19 @@ export interface RecordsMessage {
 const judgements = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
 const writer = new ByteWriter();
 
-export function encodeGreeting(greeting: PeerGreeting): Uint8Array {
+export function encodeHandshakeMessage(greeting: PeerHandshakeMessage): Uint8Array {
   writer.varint(wireVersion);
   writer.varint(greeting.group);
   writer.text(greeting.address);
   writer.id(greeting.node);
   writer.varint(greeting.start);
   writer.id(greeting.origin);
-  writeVector(writer, greeting.applied);
+  writeVersionVector(writer, greeting.applied);
   return writer.take();
 }
 
 /** Returns undefined for a greeting of another format version, without reading the rest. */
-export function decodeGreeting(bytes: Uint8Array): PeerGreeting | undefined {
+export function decodeHandshakeMessage(bytes: Uint8Array): PeerHandshakeMessage | undefined {
   const reader = new ByteReader(bytes);
   if (reader.varint() !== wireVersion) return undefined;
   const greeting = {
@@ -83,46 +83,46 @@ export function decodeGreeting(bytes: Uint8Array): PeerGreeting | undefined {
     node: reader.id(),
     start: reader.varint(),
     origin: reader.id(),
-    applied: readVector(reader),
+    applied: readVersionVector(reader),
   };
   reader.end();
   return greeting;
 }
 
-export function encodeVerdict(verdict: VerdictMessage): Uint8Array {
+export function encodeHandshakeVerdict(verdict: HandshakeVerdictMessage): Uint8Array {
   writer.u8(judgements.indexOf(verdict.judgement));
   writer.u8(verdict.listed ? 1 : 0);
-  writeRegisterWrite(writer, verdict.presenceBy);
-  writeRegisterWrite(writer, verdict.bindingBy);
+  writeMembershipVersion(writer, verdict.presenceBy);
+  writeMembershipVersion(writer, verdict.bindingBy);
   writer.u8(verdict.forgotten === undefined ? 0 : 1);
-  if (verdict.forgotten !== undefined) writeDot(writer, verdict.forgotten);
+  if (verdict.forgotten !== undefined) writeRecordId(writer, verdict.forgotten);
   return writer.take();
 }
 
-export function decodeVerdict(bytes: Uint8Array): VerdictMessage {
+export function decodeHandshakeVerdict(bytes: Uint8Array): HandshakeVerdictMessage {
   const reader = new ByteReader(bytes);
   const judgement = judgements[reader.u8()];
   if (judgement === undefined) throw new MalformedBytes('A verdict is unknown.');
   const verdict = {
     judgement,
     listed: reader.u8() === 1,
-    presenceBy: readRegisterWrite(reader),
-    bindingBy: readRegisterWrite(reader),
-    forgotten: reader.u8() === 0 ? undefined : readDot(reader),
+    presenceBy: readMembershipVersion(reader),
+    bindingBy: readMembershipVersion(reader),
+    forgotten: reader.u8() === 0 ? undefined : readRecordId(reader),
   };
   reader.end();
   return verdict;
 }
 
-export function encodePull({ epoch, accepted }: PullRequest): Uint8Array {
+export function encodePullRecordsRequest({ epoch, accepted }: PullRecordsRequest): Uint8Array {
   writer.varint(epoch);
-  writeVector(writer, accepted);
+  writeVersionVector(writer, accepted);
   return writer.take();
 }
 
-export function decodePull(bytes: Uint8Array): PullRequest {
+export function decodePullRecordsRequest(bytes: Uint8Array): PullRecordsRequest {
   const reader = new ByteReader(bytes);
-  const pull = { epoch: reader.varint(), accepted: readVector(reader) };
+  const pull = { epoch: reader.varint(), accepted: readVersionVector(reader) };
   reader.end();
   return pull;
 }
@@ -147,14 +147,14 @@ export function decodeRecords(bytes: Uint8Array): RecordsMessage {
 }
 
 /** Acknowledges that all of the origin's records up to this one are durable at the sender. */
-export function encodeAck(dot: Dot): Uint8Array {
-  writeDot(writer, dot);
+export function encodeAck(dot: CausalRecordId): Uint8Array {
+  writeRecordId(writer, dot);
   return writer.take();
 }
 
-export function decodeAck(bytes: Uint8Array): Dot {
+export function decodeAck(bytes: Uint8Array): CausalRecordId {
   const reader = new ByteReader(bytes);
-  const dot = readDot(reader);
+  const dot = readRecordId(reader);
   reader.end();
   return dot;
 }
@@ -188,20 +188,20 @@ export interface JoinRequest {
   readonly node: string;
 }
 
-export function encodeJoin({ epoch, node }: JoinRequest): Uint8Array {
+export function encodeJoinRequest({ epoch, node }: JoinRequest): Uint8Array {
   writer.varint(epoch);
   writer.id(node);
   return writer.take();
 }
 
-export function decodeJoin(bytes: Uint8Array): JoinRequest {
+export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   const reader = new ByteReader(bytes);
   const join = { epoch: reader.varint(), node: reader.id() };
   reader.end();
   return join;
 }
 
-export function writeRegisterWrite(to: ByteWriter, by: RegisterWrite | undefined): void {
+export function writeMembershipVersion(to: ByteWriter, by: MembershipWriteVersion | undefined): void {
   to.u8(by === undefined ? 0 : 1);
   if (by === undefined) return;
   to.u8(by.rank);
@@ -210,7 +210,7 @@ export function writeRegisterWrite(to: ByteWriter, by: RegisterWrite | undefined
   to.varint(by.sequence);
 }
 
-export function readRegisterWrite(reader: ByteReader): RegisterWrite | undefined {
+export function readMembershipVersion(reader: ByteReader): MembershipWriteVersion | undefined {
   if (reader.u8() === 0) return undefined;
   const by = {
     rank: reader.u8(),
@@ -219,7 +219,11 @@ export function readRegisterWrite(reader: ByteReader): RegisterWrite | undefined
     sequence: reader.varint(),
   };
   // Reject a rank or sequence beyond the limits, because an operator could never override such a write.
-  if (by.rank > highestRank || by.sequence > limits.sequenceMax || !/^(?:[0-9a-f]{16})?$/.test(by.origin)) {
+  if (
+    by.rank > highestMembershipWriteRank ||
+    by.sequence > limits.sequenceMax ||
+    !/^(?:[0-9a-f]{16})?$/.test(by.origin)
+  ) {
     throw new MalformedBytes('A register was set by an invalid node.');
   }
   return by;

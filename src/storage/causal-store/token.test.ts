@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { forEachSeed, pick } from '../../foundation/std/testing/index.ts';
+import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
 import { limits } from './limits.ts';
-import { parseDots, randomDot, testId } from './testing/records.ts';
+import { parseRecordIds, randomRecordId, testId } from './testing/records.ts';
 import { decodeToken, encodeCausalToken } from './token.ts';
 
 function token(hex: string): string {
@@ -12,16 +12,16 @@ const a = testId('a');
 
 describe('a token', () => {
   it('a token matches the golden encoding', () => {
-    expect(encodeCausalToken(0, parseDots('a5 b300'))).toBe(
+    expect(encodeCausalToken(0, parseRecordIds('a5 b300'))).toBe(
       token(`01 01 00 02 ${a} 05 ${testId('b')} ac02`),
     );
-    expect(encodeCausalToken(7, parseDots('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
+    expect(encodeCausalToken(7, parseRecordIds('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
     expect(encodeCausalToken(0, [])).toBe('');
   });
 
   it('a token round-trips within its group and decodes as unknown in another', () => {
     forEachSeed(100, (prng) => {
-      const seen = Array.from({ length: prng.below(20) }, () => randomDot(prng));
+      const seen = Array.from({ length: prng.below(20) }, () => randomRecordId(prng));
       const text = encodeCausalToken(3, seen);
       expect(decodeToken(text, 3)).toEqual(seen);
       if (seen.length > 0) expect(decodeToken(text, 4)).toBe('unknown');
@@ -55,13 +55,13 @@ describe('a token', () => {
   });
 
   it('decodes arbitrary input without throwing', () => {
-    const whole = encodeCausalToken(0, parseDots('a5 b300 c70000'));
+    const whole = encodeCausalToken(0, parseRecordIds('a5 b300 c70000'));
     forEachSeed(2_000, (prng) => {
       const bytes = Buffer.from(whole, 'base64url');
       for (let count = prng.below(3); count >= 0; count--)
         bytes[prng.below(bytes.length)] = prng.below(256);
       const mutated = bytes.subarray(0, prng.below(bytes.length + 1));
-      const any = pick(prng, [mutated, Buffer.from(prng.bytes(prng.below(60)))]);
+      const any = pickRandomElement(prng, [mutated, Buffer.from(prng.bytes(prng.below(60)))]);
       for (const text of [any.toString('base64url'), any.toString('latin1')]) {
         const read = decodeToken(text, 0);
         if (read === 'unknown') continue;

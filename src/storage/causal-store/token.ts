@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { Dot } from './core/record.ts';
+import type { CausalRecordId } from './core/record.ts';
 import { limits } from './limits.ts';
-import { readDots, writeDots } from './wire.ts';
+import { readRecordIds, writeRecordIds } from './wire.ts';
 
 /**
  * A client carries a causal token from each response to its next request. It is a sparse version vector, as
@@ -11,12 +11,12 @@ const tokenVersion = 1;
 const writer = new ByteWriter();
 
 /** Encodes a token. A client that has seen nothing gets the empty string. */
-export function encodeCausalToken(group: number, dots: readonly Dot[]): string {
+export function encodeCausalToken(group: number, dots: readonly CausalRecordId[]): string {
   if (dots.length === 0) return '';
   writer.u8(tokenVersion);
   writer.varint(1);
   writer.varint(group);
-  writeDots(writer, dots);
+  writeRecordIds(writer, dots);
   return writer.takeText();
 }
 
@@ -25,14 +25,14 @@ export function encodeCausalToken(group: number, dots: readonly Dot[]): string {
  * token is invalid or refers to other groups.
  * @internal
  */
-export function decodeToken(text: string, group: number): readonly Dot[] | 'unknown' {
+export function decodeToken(text: string, group: number): readonly CausalRecordId[] | 'unknown' {
   if (text === '') return noDots;
   if (text.length > limits.tokenCharactersMax || !/^[\w-]+$/.test(text)) return 'unknown';
   try {
     const reader = new ByteReader(Buffer.from(text, 'base64url'));
     if (reader.u8() !== tokenVersion || reader.varint() !== 1 || reader.varint() !== group)
       return 'unknown';
-    const dots = readDots(reader);
+    const dots = readRecordIds(reader);
     reader.end();
     if (
       dots.length > limits.tokenEntriesMax ||
@@ -47,4 +47,4 @@ export function decodeToken(text: string, group: number): readonly Dot[] | 'unkn
   }
 }
 
-const noDots: readonly Dot[] = [];
+const noDots: readonly CausalRecordId[] = [];

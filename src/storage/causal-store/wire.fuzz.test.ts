@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import { forEachSeed, pick } from '../../foundation/std/testing/index.ts';
+import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
 import { readSnapshotTrailer, writeSnapshotTrailer } from './core/header.ts';
-import { decodeJournalNote, encodeJournalNote } from './core/notes.ts';
-import { emptyStagedSnapshot, SnapshotScan, stageChunk } from './core/scan.ts';
+import { decodeJournalMetadataEntry, encodeJournalMetadataEntry } from './core/notes.ts';
+import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './core/scan.ts';
 import { State } from './core/state.ts';
 import * as messages from './messages.ts';
-import { parseVector, randomRecord, testId, toEncodedRecord } from './testing/records.ts';
+import { parseVersionVector, randomRecord, testId, toEncodedRecord } from './testing/records.ts';
 import { decodeRecord, encodeRecord } from './wire.ts';
 
 function randomState(prng: Prng): State {
@@ -25,30 +25,35 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     [
       'notes',
       (prng) =>
-        encodeJournalNote({
+        encodeJournalMetadataEntry({
           note: 'publish',
           rejoins: prng.chance(0.5) ? { ...identity, stamp: 9, leaves: 'o:1' } : undefined,
         }),
-      decodeJournalNote,
+      decodeJournalMetadataEntry,
     ],
     [
       'greetings',
-      () => messages.encodeGreeting({ ...identity, group: 0, applied: parseVector('a5 b300') }),
-      messages.decodeGreeting,
+      () =>
+        messages.encodeHandshakeMessage({ ...identity, group: 0, applied: parseVersionVector('a5 b300') }),
+      messages.decodeHandshakeMessage,
     ],
     [
       'verdicts',
       () =>
-        messages.encodeVerdict({
+        messages.encodeHandshakeVerdict({
           judgement: 'rejoin',
           listed: true,
           presenceBy: { rank: 2, stamp: 300, origin: testId('b'), sequence: 4 },
           bindingBy: undefined,
           forgotten: undefined,
         }),
-      messages.decodeVerdict,
+      messages.decodeHandshakeVerdict,
     ],
-    ['pulls', () => messages.encodePull({ epoch: 3, accepted: parseVector('a5 b9') }), messages.decodePull],
+    [
+      'pulls',
+      () => messages.encodePullRecordsRequest({ epoch: 3, accepted: parseVersionVector('a5 b9') }),
+      messages.decodePullRecordsRequest,
+    ],
     [
       'batches',
       (prng) =>
@@ -60,7 +65,11 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
       () => messages.encodeAck({ origin: testId('a'), sequence: 7 }),
       messages.decodeAck,
     ],
-    ['joins', () => messages.encodeJoin({ epoch: 2, node: testId('c') }), messages.decodeJoin],
+    [
+      'joins',
+      () => messages.encodeJoinRequest({ epoch: 2, node: testId('c') }),
+      messages.decodeJoinRequest,
+    ],
     [
       'headers',
       (prng) => {
@@ -74,9 +83,11 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
       'chunks of snapshots',
       (prng) => {
         const tail = [toEncodedRecord(randomRecord(prng))];
-        return new SnapshotScan(randomState(prng), { tail: () => tail }).next() ?? new Uint8Array(0);
+        return (
+          new IncrementalSnapshotScan(randomState(prng), { tail: () => tail }).next() ?? new Uint8Array(0)
+        );
       },
-      (bytes) => stageChunk(emptyStagedSnapshot(), bytes),
+      (bytes) => stageSnapshotChunk(emptyStagedSnapshot(), bytes),
     ],
   ];
 
@@ -90,7 +101,10 @@ describe.each(formats)('%s', (_, whole, read) => {
   it('corrupted encodings either decode or throw MalformedBytes', () => {
     forEachSeed(600, (prng) => {
       const good = whole(prng);
-      const damaged = pick(prng, [flipped, cut, overwritten, garbage])(prng, Buffer.from(good));
+      const damaged = pickRandomElement(prng, [flipped, cut, overwritten, garbage])(
+        prng,
+        Buffer.from(good),
+      );
       try {
         read(damaged);
       } catch (error) {

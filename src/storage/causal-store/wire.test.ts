@@ -1,17 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed } from '../../foundation/std/testing/index.ts';
-import { decodeJournalNote, encodeJournalNote, type JournalNote } from './core/notes.ts';
+import {
+  decodeJournalMetadataEntry,
+  encodeJournalMetadataEntry,
+  type JournalMetadataEntry,
+} from './core/notes.ts';
 import type { StoreRecord } from './core/record.ts';
 import { limits } from './limits.ts';
 import {
-  claimRecord,
   incarnationStartRecord,
   memberChangeRecord,
-  parseDots,
+  parseRecordIds,
+  progressReportRecord,
   randomRecord,
   testId,
-  writeRecord,
+  testWriteRecord,
 } from './testing/records.ts';
 import { decodeRecord, encodeRecord, wireVersion } from './wire.ts';
 
@@ -23,31 +27,35 @@ const first = { stamp: 7, origin: testId('c'), sequence: 9 };
 const golden: readonly (readonly [string, StoreRecord, string])[] = [
   [
     'put',
-    writeRecord('a1', { key: 'k', value: '"v"', after: 'b300' }),
+    testWriteRecord('a1', { key: 'k', value: '"v"', after: 'b300' }),
     '0100aaaaaaaaaaaaaaaa010101bbbbbbbbbbbbbbbbac02016b03227622',
   ],
   [
     'delete',
-    writeRecord('a2', { value: undefined, stamp: 2 ** 50 }),
+    testWriteRecord('a2', { value: undefined, stamp: 2 ** 50 }),
     '0200aaaaaaaaaaaaaaaa02808080808080800200016b',
   ],
   [
     'resubmitted put',
-    writeRecord('a3', { value: '1', stamp: 9, first }),
+    testWriteRecord('a3', { value: '1', stamp: 9, first }),
     '0600aaaaaaaaaaaaaaaa03090007cccccccccccccccc09016b0131',
   ],
   [
     'resubmitted delete',
-    writeRecord('a3', { value: undefined, stamp: 9, first }),
+    testWriteRecord('a3', { value: undefined, stamp: 9, first }),
     '0700aaaaaaaaaaaaaaaa03090007cccccccccccccccc09016b',
   ],
-  ['claim', claimRecord('a4', 'b1 c2'), '0300aaaaaaaaaaaaaaaa040402bbbbbbbbbbbbbbbb01cccccccccccccccc02'],
-  ['echo', claimRecord('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
+  [
+    'claim',
+    progressReportRecord('a4', 'b1 c2'),
+    '0300aaaaaaaaaaaaaaaa040402bbbbbbbbbbbbbbbb01cccccccccccccccc02',
+  ],
+  ['echo', progressReportRecord('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
   [
     'opening',
     incarnationStartRecord('a1', {
       ...{ node: testId('d'), start: 3, leaves: 'o:1' },
-      ...{ abandons: [testId('e')], vouches: parseDots('b9'), handsIn: 2 },
+      ...{ abandons: [testId('e')], vouches: parseRecordIds('b9'), handsIn: 2 },
     }),
     '0400aaaaaaaaaaaaaaaa010100dddddddddddddddd0303613a3101036f3a3101eeeeeeeeeeeeeeee' +
       '01bbbbbbbbbbbbbbbb0902',
@@ -75,7 +83,7 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
 ];
 
 const identity = { node: testId('1'), start: 2, origin: testId('a'), address: 'r1:8090' };
-const notes: readonly (readonly [JournalNote, string])[] = [
+const notes: readonly (readonly [JournalMetadataEntry, string])[] = [
   [{ note: 'identity', ...identity }, '40111111111111111102aaaaaaaaaaaaaaaa0772313a38303930'],
   [{ note: 'list', addresses: ['a:1', 'b:2'] }, '410203613a3103623a32'],
   [{ note: 'stage-begins' }, '42'],
@@ -120,16 +128,18 @@ describe('the record format', () => {
     ],
     [
       'too long a key',
-      hex(encodeRecord(writeRecord('a1', { key: 'k'.repeat(limits.keyCharactersMax + 1) }))),
+      hex(encodeRecord(testWriteRecord('a1', { key: 'k'.repeat(limits.keyCharactersMax + 1) }))),
     ],
     [
       'too long a value',
-      hex(encodeRecord(writeRecord('a1', { value: 'x'.repeat(limits.valueCharactersMax + 1) }))),
+      hex(encodeRecord(testWriteRecord('a1', { value: 'x'.repeat(limits.valueCharactersMax + 1) }))),
     ],
     [
       'a size above the limit',
       hex(
-        encodeRecord(claimRecord('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' '))),
+        encodeRecord(
+          progressReportRecord('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' ')),
+        ),
       ),
     ],
     ['trailing bytes', '0300aaaaaaaaaaaaaaaa01010000'],
@@ -145,8 +155,8 @@ describe('the record format', () => {
 
 describe('the journal note format', () => {
   it.each(notes)('$note', (note, bytes) => {
-    expect(hex(encodeJournalNote(note))).toBe(bytes);
-    const read = decodeJournalNote(Buffer.from(bytes, 'hex'));
+    expect(hex(encodeJournalMetadataEntry(note))).toBe(bytes);
+    const read = decodeJournalMetadataEntry(Buffer.from(bytes, 'hex'));
     expect(read).toEqual(note);
   });
 });

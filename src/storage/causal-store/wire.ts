@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, MalformedBytes, readAddress } from '../../foundation/std/index.ts';
-import type { Dot, EncodedRecord, StoreRecord, VersionId, Write } from './core/record.ts';
+import type { CausalRecordId, EncodedRecord, StoreRecord, VersionId, Write } from './core/record.ts';
 import type { VersionVector } from './core/vector.ts';
 import { limits } from './limits.ts';
 
@@ -27,9 +27,9 @@ const kept = new ByteWriter(64 * 1024);
 export function encodeRecord(record: StoreRecord, writer: ByteWriter = kept): Uint8Array {
   writer.u8(kindOf(record));
   writer.varint(record.group);
-  writeDot(writer, record);
+  writeRecordId(writer, record);
   writer.varint(record.stamp);
-  writeDots(writer, record.dependencies);
+  writeRecordIds(writer, record.dependencies);
   writeBody(writer, record);
   return writer.take();
 }
@@ -54,7 +54,7 @@ function writeBody(writer: ByteWriter, record: StoreRecord): void {
     if (record.leaves !== undefined) writer.text(record.leaves);
     writer.varint(record.abandons.length);
     for (const origin of record.abandons) writer.id(origin);
-    writeDots(writer, record.vouches);
+    writeRecordIds(writer, record.vouches);
     writer.varint(record.handsIn);
   } else if (record.kind === 'member') {
     writer.text(record.address);
@@ -87,9 +87,9 @@ function isTooLarge({ key, value = '' }: Write): boolean {
 function readRecord(reader: ByteReader): StoreRecord {
   const kind = reader.u8();
   const group = reader.varint();
-  const { origin, sequence } = readDot(reader);
+  const { origin, sequence } = readRecordId(reader);
   const stamp = reader.varint();
-  const dependencies = readDots(reader);
+  const dependencies = readRecordIds(reader);
 
   // Fast path: nearly all records are puts or deletes, so they are built in a single step.
   if (kind === kinds.put || kind === kinds.delete) {
@@ -117,14 +117,14 @@ function readRecord(reader: ByteReader): StoreRecord {
         kind: 'opening',
         node: reader.id(),
         start: reader.varint(),
-        address: readMember(reader),
-        leaves: reader.u8() === 1 ? readMember(reader) : undefined,
+        address: readMemberAddress(reader),
+        leaves: reader.u8() === 1 ? readMemberAddress(reader) : undefined,
         abandons: Array.from({ length: reader.count(8) }, () => reader.id()),
-        vouches: readDots(reader),
-        handsIn: readSequence(reader),
+        vouches: readRecordIds(reader),
+        handsIn: readSequenceNumber(reader),
       };
     case kinds.member: {
-      const address = readMember(reader);
+      const address = readMemberAddress(reader);
       const flags = reader.u8();
       if (flags > 7) throw new MalformedBytes('A member change has unknown flags.');
       const who = (flags & 2) === 0 ? undefined : reader.id();
@@ -147,13 +147,13 @@ function readFirst(reader: ByteReader, stamp: number): VersionId {
   return first;
 }
 
-export function writeDot(to: ByteWriter, { origin, sequence }: Dot): void {
+export function writeRecordId(to: ByteWriter, { origin, sequence }: CausalRecordId): void {
   to.id(origin);
   to.varint(sequence);
 }
 
 /** Validates the address, because an invalid one could never be dialled. */
-export function readMember(reader: ByteReader): string {
+export function readMemberAddress(reader: ByteReader): string {
   const address = reader.text();
   if (readAddress(address) !== undefined) return address;
   throw new MalformedBytes('A member has no address.');
@@ -162,45 +162,45 @@ export function readMember(reader: ByteReader): string {
 /**
  * The limit on sequences is higher than any real stream reaches, and leaves headroom for further increments.
  */
-export function readSequence(reader: ByteReader): number {
+export function readSequenceNumber(reader: ByteReader): number {
   const sequence = reader.varint();
   if (sequence > limits.sequenceMax) throw new MalformedBytes('A sequence is higher than any can be.');
   return sequence;
 }
 
-export function readDot(reader: ByteReader): Dot {
+export function readRecordId(reader: ByteReader): CausalRecordId {
   const origin = reader.id();
-  const sequence = readSequence(reader);
+  const sequence = readSequenceNumber(reader);
   if (sequence === 0) throw new MalformedBytes('A dot has a sequence from 1.');
   return { origin, sequence };
 }
 
-const noDots: readonly Dot[] = [];
+const noDots: readonly CausalRecordId[] = [];
 
-export function writeDots(to: ByteWriter, dots: readonly Dot[]): void {
+export function writeRecordIds(to: ByteWriter, dots: readonly CausalRecordId[]): void {
   to.varint(dots.length);
-  for (const dot of dots) writeDot(to, dot);
+  for (const dot of dots) writeRecordId(to, dot);
 }
 
-export function readDots(reader: ByteReader): readonly Dot[] {
+export function readRecordIds(reader: ByteReader): readonly CausalRecordId[] {
   const count = reader.count(9);
   if (count === 0) return noDots;
-  const dots: Dot[] = [];
-  for (let index = 0; index < count; index++) dots.push(readDot(reader));
+  const dots: CausalRecordId[] = [];
+  for (let index = 0; index < count; index++) dots.push(readRecordId(reader));
   return dots;
 }
 
 export function writeVersion(to: ByteWriter, version: VersionId): void {
   to.varint(version.stamp);
-  writeDot(to, version);
+  writeRecordId(to, version);
 }
 
 export function readVersion(reader: ByteReader): VersionId {
   const stamp = reader.varint();
-  return { stamp, ...readDot(reader) };
+  return { stamp, ...readRecordId(reader) };
 }
 
-export function writeVector(to: ByteWriter, vector: VersionVector): void {
+export function writeVersionVector(to: ByteWriter, vector: VersionVector): void {
   to.varint(vector.size);
   for (const [origin, sequence] of vector) {
     to.id(origin);
@@ -208,10 +208,10 @@ export function writeVector(to: ByteWriter, vector: VersionVector): void {
   }
 }
 
-export function readVector(reader: ByteReader): Map<string, number> {
+export function readVersionVector(reader: ByteReader): Map<string, number> {
   const vector = new Map<string, number>();
   const count = reader.count(9);
   if (count > limits.originsMax) throw new MalformedBytes('A vector is longer than any can be.');
-  for (let index = 0; index < count; index++) vector.set(reader.id(), readSequence(reader));
+  for (let index = 0; index < count; index++) vector.set(reader.id(), readSequenceNumber(reader));
   return vector;
 }

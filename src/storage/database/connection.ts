@@ -1,7 +1,7 @@
 import type { DatabaseConnection, QueryResult } from 'kysely';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type {
-  BeginOptions,
+  BeginTransactionOptions,
   DatabaseEngine,
   SqlStatement,
   StatementResult,
@@ -9,8 +9,8 @@ import type {
 } from './engine.ts';
 import { isTransientFailure } from './errors.ts';
 import { classifyStatement, type StatementClassification } from './operation.ts';
-import { refuseReplacedAttempt, replacedAttemptError } from './replaced-attempt.ts';
-import { type DatabaseHost, withRetries } from './retry.ts';
+import { supersededAttemptError, throwIfAttemptSuperseded } from './replaced-attempt.ts';
+import { type DatabaseClockAndRandom, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
 import type { ColumnCatalog } from './values/catalog.ts';
 import type { PostgresDifferenceChecker } from './values/differences.ts';
@@ -18,9 +18,9 @@ import { bindParameters } from './values/parameters.ts';
 import { convertComputedColumns } from './values/results.ts';
 import type { WarnOnce } from './warnings.ts';
 
-export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
+export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind'> {
   readonly engine: DatabaseEngine;
-  readonly host: DatabaseHost;
+  readonly host: DatabaseClockAndRandom;
   readonly telemetry: DatabaseTelemetry;
   readonly catalog: ColumnCatalog;
   readonly loadCatalog: () => Promise<void>;
@@ -73,7 +73,7 @@ export class KyselyConnection implements DatabaseConnection {
     );
   }
 
-  async begin(settings: Omit<BeginOptions, 'kind'>): Promise<void> {
+  async begin(settings: Omit<BeginTransactionOptions, 'kind'>): Promise<void> {
     const { engine, kind, catalog, skipsCatalog } = this.#options;
     // PostgreSQL's name for snapshot isolation.
     const isolationLevel =
@@ -92,7 +92,7 @@ export class KyselyConnection implements DatabaseConnection {
   }
 
   async commit(): Promise<void> {
-    if (this.#hasHandlerStatement) this.#failure ??= replacedAttemptError();
+    if (this.#hasHandlerStatement) this.#failure ??= supersededAttemptError();
     const failure = this.transientFailure ?? this.#failure;
     if (failure !== undefined) {
       await this.rollback();
@@ -153,7 +153,7 @@ export class KyselyConnection implements DatabaseConnection {
       throw misuse(`${name} would leave a shared connection in a transaction: use transaction() instead.`);
     }
     if (kind === 'other') {
-      if (this.#hasHandlerStatement) refuseReplacedAttempt();
+      if (this.#hasHandlerStatement) throwIfAttemptSuperseded();
       const result = await this.#send(statement, (bound) => engine.run(bound));
       // The statement has taken effect, so a failure to read the catalog must not be reported as its own.
       if (changesSchema(name)) await this.#options.loadCatalog().catch(() => {});
@@ -170,7 +170,7 @@ export class KyselyConnection implements DatabaseConnection {
       },
     );
 
-    const replaced = this.#hasHandlerStatement ? replacedAttemptError() : undefined;
+    const replaced = this.#hasHandlerStatement ? supersededAttemptError() : undefined;
     if (replaced !== undefined) {
       await session.rollback();
       throw replaced;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ConflictThrottles } from './contention.ts';
+import { TransactionConflictThrottle } from './contention.ts';
 import { limits } from './limits.ts';
 
 /** Its timers fire only when the test says so. */
@@ -11,7 +11,7 @@ function stage() {
     timers.add(fire);
     return { cancel: () => timers.delete(fire) };
   };
-  const contention = new ConflictThrottles({ setTimer });
+  const contention = new TransactionConflictThrottle({ setTimer });
   const take = (kind = 'charge') => contention.takeTurn(() => kind);
   const conflict = (count) => {
     for (let index = 0; index < count; index++) take()('conflict');

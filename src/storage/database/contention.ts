@@ -2,7 +2,7 @@ import type { Clock } from '../../foundation/host/index.ts';
 import { limits } from './limits.ts';
 
 /** Releases a transaction's slot in the throttle, and reports whether it ended in a conflict. */
-export type EndThrottleTurn = (outcome: 'conflict' | 'other') => void;
+export type ReleaseThrottleSlot = (outcome: 'conflict' | 'other') => void;
 
 /**
  * Limits the concurrency of a kind of transaction while it conflicts. PostgreSQL's serializable isolation
@@ -11,7 +11,7 @@ export type EndThrottleTurn = (outcome: 'conflict' | 'other') => void;
  * slowly with successes until it is lifted. It only delays the start of a transaction, so it changes no
  * result.
  */
-export class ConflictThrottles {
+export class TransactionConflictThrottle {
   readonly #clock: Clock;
   /** The throttles by kind of transaction, only for the kinds that have conflicted recently. */
   readonly #throttles = new Map<string, Throttle>();
@@ -24,7 +24,7 @@ export class ConflictThrottles {
    * Waits until the throttle admits a transaction of this kind, which is immediate if the kind has had no
    * recent conflicts. The caller must call the returned function exactly once.
    */
-  takeTurn(kind: () => string): EndThrottleTurn | Promise<EndThrottleTurn> {
+  takeTurn(kind: () => string): ReleaseThrottleSlot | Promise<ReleaseThrottleSlot> {
     const throttle = this.isThrottled(kind) ? this.#throttles.get(kind()) : undefined;
     if (throttle !== undefined) return throttle.takeTurn();
 
@@ -50,7 +50,7 @@ export class ConflictThrottles {
 class Throttle {
   readonly #clock: Clock;
   readonly #onLifted: () => void;
-  readonly #waiting: ((end: EndThrottleTurn) => void)[] = [];
+  readonly #waiting: ((end: ReleaseThrottleSlot) => void)[] = [];
   #limit: number = limits.throttledConcurrencyMax;
   #turnMs: number = limits.throttledTurnMs;
   #runningCount = 0;
@@ -64,7 +64,7 @@ class Throttle {
     this.#onLifted = onLifted;
   }
 
-  takeTurn(): EndThrottleTurn | Promise<EndThrottleTurn> {
+  takeTurn(): ReleaseThrottleSlot | Promise<ReleaseThrottleSlot> {
     if (this.#runningCount < this.#limit) return this.#begin();
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
@@ -82,7 +82,7 @@ class Throttle {
     this.#credit = 0;
   }
 
-  #begin(): EndThrottleTurn {
+  #begin(): ReleaseThrottleSlot {
     this.#runningCount += 1;
     let isRunning = true;
     const leave = (): void => {

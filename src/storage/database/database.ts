@@ -2,24 +2,24 @@ import { type ConnectionBuilder, Kysely, type KyselyPlugin } from 'kysely';
 import type { ReadonlyKysely } from 'kysely/readonly';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ConnectionOptions } from './connection.ts';
-import { ConflictThrottles } from './contention.ts';
+import { TransactionConflictThrottle } from './contention.ts';
 import { type KyselyInstanceProps, kyselyPropsOf } from './dialect.ts';
 import type { InstanceWakeSignals } from './engine.ts';
-import { type Enqueuer, type JobTable, noJobTable } from './enqueuer.ts';
+import { type Enqueuer, type JobTable, rejectingJobTable } from './enqueuer.ts';
 import { readMigrationHistory } from './migrations/history.ts';
 import type { Migrations } from './migrations/list.ts';
 import { Migrator } from './migrations/migrator.ts';
-import { refuseReplacedAttempt } from './replaced-attempt.ts';
+import { throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { withRetries } from './retry.ts';
 import type { StatementTimes } from './statement-times.ts';
 import type { DatabaseStatus } from './telemetry.ts';
 import {
   ManualTransactionBuilder,
-  noOutbox,
   type Outbox,
   RetryingTransactionBuilder,
+  rejectingOutbox,
   type Transaction,
-  type TransactionParts,
+  type TransactionDependencies,
 } from './transaction.ts';
 
 /**
@@ -36,7 +36,7 @@ export class Database<Tables> extends Kysely<Tables> {
   readonly #fresh: Kysely<Tables>;
   readonly #props: KyselyInstanceProps;
   readonly #exclusive: KyselyInstanceProps;
-  readonly #parts: TransactionParts;
+  readonly #parts: TransactionDependencies;
   /** The migration history's `total`, as read just before the catalog was last loaded. */
   #catalogTotal: number | undefined;
 
@@ -50,10 +50,12 @@ export class Database<Tables> extends Kysely<Tables> {
     this.#fresh = new Kysely(this.#with({ stalenessMsMax: 0 }));
     this.#exclusive = this.#with({ kind: 'exclusive' });
     this.#parts = {
-      outbox: noOutbox,
-      jobs: noJobTable,
+      outbox: rejectingOutbox,
+      jobs: rejectingJobTable,
       contention:
-        options.engine.system === 'postgresql' ? new ConflictThrottles(options.host.clock) : undefined,
+        options.engine.system === 'postgresql'
+          ? new TransactionConflictThrottle(options.host.clock)
+          : undefined,
       retry: (attempt) => withRetries(options.host, attempt, options.telemetry.countRetry),
     };
   }
@@ -83,19 +85,19 @@ export class Database<Tables> extends Kysely<Tables> {
 
   /** Stores a job of `holdfast/jobs`, and returns its id once that is durable. */
   readonly enqueue: Enqueuer['enqueue'] = async (job, payload, options) => {
-    refuseReplacedAttempt();
+    throwIfAttemptSuperseded();
     return (await this.#parts.jobs.add(job, [payload], options))[0] as string;
   };
 
   /** Stores a job for each payload, all or none. */
   readonly enqueueAll: Enqueuer['enqueueAll'] = async (job, payloads, options) => {
-    refuseReplacedAttempt();
+    throwIfAttemptSuperseded();
     return this.#parts.jobs.add(job, payloads, options);
   };
 
   /** Removes the waiting job with this key. Returns false if there is none. */
   readonly cancelJob: Enqueuer['cancelJob'] = async (job, key) => {
-    refuseReplacedAttempt();
+    throwIfAttemptSuperseded();
     return this.#parts.jobs.cancel(job, key);
   };
 

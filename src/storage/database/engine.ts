@@ -23,7 +23,7 @@ export interface StatementResult extends QueryResult<unknown> {
   readonly computed?: readonly string[] | undefined;
 }
 
-export interface BeginOptions extends TransactionSettings {
+export interface BeginTransactionOptions extends TransactionSettings {
   /**
    * - `exclusive` takes the database-wide lock.
    * - `migration` also takes the migration lock, lifts the usual timeouts, and waits only briefly for locks.
@@ -58,7 +58,7 @@ export interface DatabaseEngine {
   read(statement: SqlStatement, stalenessMsMax?: number): Promise<StatementResult>;
   /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
   run(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult>;
-  begin(options: BeginOptions): Promise<TransactionSession>;
+  begin(options: BeginTransactionOptions): Promise<TransactionSession>;
   /**
    * Returns an engine bound to one connection, which its `close` ends. SQLite omits this method, because it
    * has no sessions.

@@ -58,4 +58,4 @@ async function refuse({ name }: Enqueueable): Promise<never> {
   throw new HoldfastError('internal', `The service has no job ${name}: list it in its "jobs".`);
 }
 
-export const noJobTable: JobTable = { add: refuse, cancel: refuse };
+export const rejectingJobTable: JobTable = { add: refuse, cancel: refuse };

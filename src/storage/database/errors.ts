@@ -73,5 +73,5 @@ export function addStatementToError(failure: unknown, { sql, parameters }: SqlSt
 }
 
 /** Whether a transaction failed because it conflicted with another one. */
-export const isConflict = (error: unknown): boolean =>
+export const isTransactionConflict = (error: unknown): boolean =>
   isTransientFailure(error) && error.isConflict === true;

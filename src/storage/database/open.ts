@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 import type { AnyTables, Migrations } from './migrations/list.ts';
 import type { DatabasePlace } from './place.ts';
 import type { ProcessConnections } from './process-connections.ts';
-import { type DatabaseHost, withRetries } from './retry.ts';
+import { type DatabaseClockAndRandom, withRetries } from './retry.ts';
 import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
 import { warnOfRenamedJsonKeys } from './values/camel-case.ts';
 import { ColumnCatalog } from './values/catalog.ts';
@@ -29,7 +29,7 @@ export interface DatabaseDefinition<Tables = AnyTables> {
 }
 
 export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migrations'>, TelemetryOptions {
-  readonly host: DatabaseHost;
+  readonly host: DatabaseClockAndRandom;
   /** Receives warnings, and a line whenever a server changes its role. */
   readonly log?: Logger | undefined;
   /** The service whose tables are used, if `schema` does not name it. */
@@ -83,10 +83,10 @@ export async function openDatabaseOnEngine<Tables = AnyTables>(
 }
 
 /** A simulation replaces `open`, to put faults between a database and its engine. */
-export const engineFactory = { open: openEngine };
+export const engineFactory = { open: openDatabaseEngine };
 
 /** Only the engine that is used is loaded. */
-export async function openEngine(
+export async function openDatabaseEngine(
   place: DatabasePlace,
   options: OpenOptions<AnyTables>,
 ): Promise<DatabaseEngine> {

@@ -5,7 +5,7 @@ import { currentContext } from '../../network/calls/serving/index.ts';
  * Returns an error if the current request's caller has got a success from another attempt. The caller may
  * have written again since, and a commit would undo that.
  */
-export function replacedAttemptError(): HoldfastError | undefined {
+export function supersededAttemptError(): HoldfastError | undefined {
   if (currentContext()?.isReplaced !== true) return undefined;
   return new HoldfastError(
     'cancelled',
@@ -17,7 +17,7 @@ export function replacedAttemptError(): HoldfastError | undefined {
  * Throws if another attempt has replaced this request. It is called before a write that commits by itself,
  * publishes or enqueues.
  */
-export function refuseReplacedAttempt(): void {
-  const error = replacedAttemptError();
+export function throwIfAttemptSuperseded(): void {
+  const error = supersededAttemptError();
   if (error !== undefined) throw error;
 }

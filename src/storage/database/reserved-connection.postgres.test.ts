@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { add, noteTextsOf, openNotes, removeAfterTest, selectRows } from './testing/open.ts';
+import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest, selectRows } from './testing/open.ts';
 import { askPostgres, newPostgres } from './testing/postgres/index.ts';
 
-const open = async () => openNotes((await removeAfterTest(newPostgres())).place, { poolSize: 2 });
+const open = async () => openNotesDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 2 });
 const session = "SELECT pg_backend_pid() AS pid, current_setting('app.who', true) AS who";
 
 test('keeps statements and transactions in one session, whose state ends with the callback', async () => {
@@ -24,7 +24,7 @@ test('fails instead of moving to another session, and gives the pool its connect
   const db = await open();
   for (const text of ['a', 'b', 'c']) {
     const lost = db.connection().execute(async (one) => {
-      await add(one, text);
+      await insertNote(one, text);
       const [{ pid }] = await selectRows(one, session);
       await askPostgres(`SELECT pg_terminate_backend(${pid}, 5000)`);
       await selectRows(one, session);

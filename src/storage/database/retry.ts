@@ -3,7 +3,7 @@ import { currentContext } from '../../network/calls/index.ts';
 import { isTransientFailure } from './errors.ts';
 import { limits } from './limits.ts';
 
-export type DatabaseHost = Pick<Host, 'clock' | 'random'>;
+export type DatabaseClockAndRandom = Pick<Host, 'clock' | 'random'>;
 
 /** The time at which an operation that starts now stops waiting for the database. */
 export function retryDeadlineMs(clock: Clock, defaultMs: number = limits.retryMs): number {
@@ -14,7 +14,7 @@ export function retryDeadlineMs(clock: Clock, defaultMs: number = limits.retryMs
 
 /** Repeats `attempt` after transient failures until the deadline, with exponential backoff and jitter. */
 export async function withRetries<T>(
-  { clock, random }: DatabaseHost,
+  { clock, random }: DatabaseClockAndRandom,
   attempt: () => Promise<T>,
   onRetry: () => void,
 ): Promise<T> {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { Semaphore } from './semaphore.ts';
-import { host } from './testing/open.ts';
+import { databaseTestHost } from './testing/open.ts';
 
-const { clock } = host;
+const { clock } = databaseTestHost;
 const inAMinute = () => clock.nowMs() + 60_000;
 
 it('serves urgent callers first, and the others in the order of arrival', async () => {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { sqlOutlineOf } from './sql-text.ts';
+import { stripSqlLiteralsAndComments } from './sql-text.ts';
 
 it.each(["'", "E'\\'"])(
   'outlines a statement with a string of many megabytes that starts with %s',
   (start) => {
-    expect(sqlOutlineOf(`SELECT ${start}${'x'.repeat(9e6)}' AS a`)).toBe("select '' as a");
+    expect(stripSqlLiteralsAndComments(`SELECT ${start}${'x'.repeat(9e6)}' AS a`)).toBe("select '' as a");
   },
 );

@@ -9,7 +9,7 @@ const token = new RegExp(`${quoted.source}|\\w+|\\S`, 'g');
 const isComment = (text: string): boolean => text.startsWith('--') || text.startsWith('/*');
 
 /** Rewrites the code of a statement and its comments and quoted parts separately. */
-export function mapSql(
+export function mapSqlSegments(
   sql: string,
   onCode: (code: string) => string,
   onQuoted: (text: string) => string = (text) => text,
@@ -24,12 +24,12 @@ export function mapSql(
 }
 
 /** Returns the statement for matching: in lower case, without comments, quotes or the text of strings. */
-export function sqlOutlineOf(sql: string): string {
+export function stripSqlLiteralsAndComments(sql: string): string {
   const onQuoted = (text: string): string => {
     if (isComment(text)) return ' ';
     return text.startsWith('"') ? text.slice(1, -1).replaceAll(/\W/g, '_') : "''";
   };
-  return mapSql(sql, (code) => code, onQuoted)
+  return mapSqlSegments(sql, (code) => code, onQuoted)
     .toLowerCase()
     .replaceAll(/\s+/g, ' ')
     .trim();
@@ -38,7 +38,7 @@ export function sqlOutlineOf(sql: string): string {
 /** Returns the statement without its values, so that it is the same for lists of any length. */
 export function normalizedSqlOf(sql: string): string {
   const onQuoted = (text: string): string => (text.startsWith('"') ? text : isComment(text) ? ' ' : '?');
-  return mapSql(sql, (code) => code.replaceAll(/\$\d+/g, '?'), onQuoted)
+  return mapSqlSegments(sql, (code) => code.replaceAll(/\$\d+/g, '?'), onQuoted)
     .replaceAll(/\s+/g, ' ')
     .replaceAll(/(\([^()]*\))(?:, ?\1)+/g, '$1')
     .replaceAll(/\?(?:, ?\?)+/g, '?')

@@ -1,11 +1,11 @@
 import { CommittedTransactionError } from 'kysely';
 import { expect, it } from 'vitest';
-import { add, noteTextsOf, openNotes } from './testing/open.ts';
+import { insertNote, noteTextsOf, openNotesDatabase } from './testing/open.ts';
 
 const insert = (tx, text, signal) => tx.insertInto('notes').values({ text }).execute({ signal });
 
 it('runs statements in the order of their calls, with or without a signal, awaited or not', async () => {
-  const db = await openNotes({ file: ':memory:' });
+  const db = await openNotesDatabase({ file: ':memory:' });
   const { signal } = new AbortController();
   await db.transaction().execute(async (tx) => {
     for (const [text, given] of [['a', signal], ['b'], ['c', signal], ['d']]) void insert(tx, text, given);
@@ -14,10 +14,10 @@ it('runs statements in the order of their calls, with or without a signal, await
 });
 
 it('does not send a statement that is aborted while it waits', async () => {
-  const db = await openNotes({ file: ':memory:' });
+  const db = await openNotesDatabase({ file: ':memory:' });
   await db.transaction().execute(async (tx) => {
     const aborting = new AbortController();
-    const both = Promise.allSettled([add(tx, 'a'), insert(tx, 'b', aborting.signal)]);
+    const both = Promise.allSettled([insertNote(tx, 'a'), insert(tx, 'b', aborting.signal)]);
     aborting.abort();
     await both;
   });
@@ -25,13 +25,13 @@ it('does not send a statement that is aborted while it waits', async () => {
 });
 
 it('refuses a statement after the end of its transaction', async () => {
-  const db = await openNotes({ file: ':memory:' });
+  const db = await openNotesDatabase({ file: ':memory:' });
   const committed = await db.transaction().execute(async (tx) => ({ tx }));
-  await expect(add(committed.tx, 'a')).rejects.toBeInstanceOf(CommittedTransactionError);
+  await expect(insertNote(committed.tx, 'a')).rejects.toBeInstanceOf(CommittedTransactionError);
   const rolledBack = await db
     .transaction()
     .execute((tx) => Promise.reject({ tx }))
     .catch((given) => given);
-  await expect(add(rolledBack.tx, 'a')).rejects.toThrow('already rolled back');
+  await expect(insertNote(rolledBack.tx, 'a')).rejects.toThrow('already rolled back');
   expect(await noteTextsOf(db)).toEqual([]);
 });

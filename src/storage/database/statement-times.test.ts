@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { sql } from './index.ts';
 import { limits } from './limits.ts';
 import { StatementTimer } from './statement-times.ts';
-import { host, openNotes } from './testing/open.ts';
+import { databaseTestHost, openNotesDatabase } from './testing/open.ts';
 
 it('logs a slow statement without its values, and then once a minute with the count', () => {
   const lines = [];
@@ -74,7 +74,7 @@ it('keeps the slowest of more statements than it can hold', () => {
 });
 
 it('a database lists its slowest statements', async () => {
-  const db = await openNotes({ file: ':memory:' });
+  const db = await openNotesDatabase({ file: ':memory:' });
   const scan = 'WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 20000) SELECT max(i) FROM n';
   const rows = (...texts) => texts.map((text) => ({ text, count: sql.raw(`(${scan})`) }));
   await db.insertInto('notes').values(rows('a')).execute();
@@ -90,7 +90,7 @@ it.each([
 ])('with slowQueryMs %d, CREATE TABLE AS is logged and listed: %s', async (slowQueryMs, isShown) => {
   const logged = [];
   const log = { info() {}, warn: (_, fields) => logged.push(fields?.statement) };
-  const db = await openNotes({ file: ':memory:' }, { log, slowQueryMs });
+  const db = await openNotesDatabase({ file: ':memory:' }, { log, slowQueryMs });
   const scan = 'WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 100000) SELECT max(i) FROM n';
   const text = `CREATE TABLE report AS ${scan}`;
   await sql.raw(text).execute(db);
@@ -99,7 +99,7 @@ it.each([
 });
 
 it.each([0, 1.5, Number.NaN])('refuses slowQueryMs %d', async (slowQueryMs) => {
-  await expect(openNotes({ file: ':memory:' }, { host, slowQueryMs })).rejects.toThrow(
-    /slowQueryMs must be/,
-  );
+  await expect(
+    openNotesDatabase({ file: ':memory:' }, { host: databaseTestHost, slowQueryMs }),
+  ).rejects.toThrow(/slowQueryMs must be/);
 });

@@ -6,10 +6,10 @@ import {
 import { ignore } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { KyselyConnection } from './connection.ts';
-import type { ConflictThrottles, EndThrottleTurn } from './contention.ts';
+import type { ReleaseThrottleSlot, TransactionConflictThrottle } from './contention.ts';
 import type { KyselyInstanceProps } from './dialect.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
-import { isConflict } from './errors.ts';
+import { isTransactionConflict } from './errors.ts';
 import { StatementQueue } from './statement-queue.ts';
 
 /** How the platform prepares a transaction that it hands to a handler. */
@@ -28,7 +28,7 @@ interface AttemptOptions extends TransactionHooks {
   readonly props: KyselyInstanceProps;
   readonly settings: TransactionSettings;
   /** The conflict throttles, or undefined for a transaction that cannot lose a conflict to a later one. */
-  readonly contention: ConflictThrottles | undefined;
+  readonly contention: TransactionConflictThrottle | undefined;
   kindOf(): string;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
 }
@@ -37,7 +37,7 @@ interface AttemptOptions extends TransactionHooks {
 export class TransactionAttempt<Tables> {
   readonly #options: AttemptOptions;
   #begun: Promise<KyselyConnection> | undefined;
-  #endTurn: EndThrottleTurn | undefined;
+  #endTurn: ReleaseThrottleSlot | undefined;
 
   constructor(options: AttemptOptions) {
     this.#options = options;
@@ -49,7 +49,7 @@ export class TransactionAttempt<Tables> {
       this.#endTurn?.('other');
       return value;
     } catch (error) {
-      this.#endTurn?.(isConflict(error) ? 'conflict' : 'other');
+      this.#endTurn?.(isTransactionConflict(error) ? 'conflict' : 'other');
       throw error;
     }
   }

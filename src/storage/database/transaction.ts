@@ -11,10 +11,10 @@ import {
 import type { Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
-import type { ConflictThrottles } from './contention.ts';
+import type { TransactionConflictThrottle } from './contention.ts';
 import type { KyselyInstanceProps } from './dialect.ts';
 import type { Enqueuer, JobTable } from './enqueuer.ts';
-import { refuseReplacedAttempt } from './replaced-attempt.ts';
+import { throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { TransactionAttempt, type TransactionHooks } from './transaction-attempt.ts';
 
 interface Publishable<Payload = unknown> {
@@ -45,7 +45,7 @@ export interface Outbox {
   committed(): void;
 }
 
-export const noOutbox: Outbox = {
+export const rejectingOutbox: Outbox = {
   async add(_tx, { name }) {
     throw new HoldfastError('internal', `The service cannot publish ${name}: list it in its "publishes".`);
   },
@@ -53,11 +53,11 @@ export const noOutbox: Outbox = {
 };
 
 /** State shared by the transactions of one database. */
-export interface TransactionParts {
+export interface TransactionDependencies {
   outbox: Outbox;
   jobs: JobTable;
   /** Undefined on SQLite, which has one writer at a time. */
-  readonly contention: ConflictThrottles | undefined;
+  readonly contention: TransactionConflictThrottle | undefined;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
 }
 
@@ -69,13 +69,13 @@ interface Writes {
 
 function extend<Tx extends Queryable>(
   tx: Tx,
-  parts: TransactionParts,
+  parts: TransactionDependencies,
   writes: Writes,
 ): Tx & Publisher & Enqueuer {
   const inOrder = <T>(write: () => Promise<T>): Promise<T> => {
     // Chained, because validation is asynchronous and must not reorder the calls.
     const written = Promise.resolve(writes.last).then(() => {
-      refuseReplacedAttempt();
+      throwIfAttemptSuperseded();
       return write();
     });
     written.catch(() => {});
@@ -98,10 +98,14 @@ function extend<Tx extends Queryable>(
 
 export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Tables> {
   readonly #props: KyselyInstanceProps;
-  readonly #parts: TransactionParts;
+  readonly #parts: TransactionDependencies;
   readonly #settings: TransactionSettings;
 
-  constructor(props: KyselyInstanceProps, parts: TransactionParts, settings: TransactionSettings = {}) {
+  constructor(
+    props: KyselyInstanceProps,
+    parts: TransactionDependencies,
+    settings: TransactionSettings = {},
+  ) {
     // Every method is overridden, so the state of the base class is unused.
     super(noProps);
     this.#props = props;
@@ -143,7 +147,7 @@ export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Table
     const value = await new TransactionAttempt<Tables>(options).run(async (tx) => {
       const result = await work(extend(tx, this.#parts, writes));
       await writes.last;
-      if (writes.last !== undefined) refuseReplacedAttempt();
+      if (writes.last !== undefined) throwIfAttemptSuperseded();
       return result;
     });
 
@@ -157,9 +161,9 @@ const noProps = Object.freeze({}) as never;
 /** Starts a transaction that the caller ends. It must await `publish` and `enqueue` before it commits. */
 export class ManualTransactionBuilder<Tables> extends ControlledTransactionBuilder<Tables> {
   readonly #builder: ControlledTransactionBuilder<Tables>;
-  readonly #parts: TransactionParts;
+  readonly #parts: TransactionDependencies;
 
-  constructor(builder: ControlledTransactionBuilder<Tables>, parts: TransactionParts) {
+  constructor(builder: ControlledTransactionBuilder<Tables>, parts: TransactionDependencies) {
     super(noProps);
     this.#builder = builder;
     this.#parts = parts;

@@ -1,5 +1,5 @@
 import type { JournalSegment } from './segment.ts';
-import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
+import { headerBlockBytes, journalFrameHeaderBytes, writeFrame, writeHeaderBlock } from './wire.ts';
 
 const initialBytes = 4096;
 
@@ -38,9 +38,9 @@ export class WriteBatch {
     this.memory = memory;
     this.offset = segment.usedBytes;
     if (this.offset > 0) return;
-    writeBlock(memory.view, 'HFsegmnt', segment.number, position);
-    this.#length = blockBytes;
-    segment.usedBytes = blockBytes;
+    writeHeaderBlock(memory.view, 'HFsegmnt', segment.number, position);
+    this.#length = headerBlockBytes;
+    segment.usedBytes = headerBlockBytes;
   }
 
   get length(): number {
@@ -53,7 +53,7 @@ export class WriteBatch {
 
   /** Copies the record, and reserves its space in the segment. */
   add(payload: Uint8Array, sequence: number, durable: () => void): void {
-    this.memory.grow(this.#length, this.#length + frameBytes + payload.byteLength);
+    this.memory.grow(this.#length, this.#length + journalFrameHeaderBytes + payload.byteLength);
     const end = writeFrame(this.memory, this.#length, { payload, sequence, opens: this.#length === 0 });
     this.segment.usedBytes += end - this.#length;
     this.#length = end;

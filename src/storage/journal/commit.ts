@@ -4,7 +4,7 @@ import { BatchBuffer, WriteBatch } from './batch.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { JournalSegment } from './segment.ts';
-import { type DiskSteps, runDiskSteps } from './steps.ts';
+import { type DiskCoroutine, runDiskCoroutine } from './steps.ts';
 
 export interface CommitOptions {
   readonly clock: Clock;
@@ -95,7 +95,7 @@ export class GroupCommit {
   /**
    * Closes the segments of the last write and of the remaining batches. Call it after `stop`, or when idle.
    */
-  *close(): DiskSteps<void> {
+  *close(): DiskCoroutine<void> {
     if (this.#segment !== undefined) yield* this.#segment.close();
     for (const { segment } of this.#waiting) yield* segment.close();
   }
@@ -104,7 +104,7 @@ export class GroupCommit {
    * Closes the segment of the last write unless more goes to it. A removed file keeps its space while it is
    * open.
    */
-  *closeWritten(open: JournalSegment | undefined): DiskSteps<void> {
+  *closeWritten(open: JournalSegment | undefined): DiskCoroutine<void> {
     const segment = this.#segment;
     const isNeeded = segment === open || segment === (this.#current ?? this.#waiting[0])?.segment;
     if (segment === undefined || isNeeded) return;
@@ -142,7 +142,7 @@ export class GroupCommit {
     if (!batch.segment.ready) return;
     this.#waiting.shift();
     if (this.#segment !== undefined && this.#segment !== batch.segment)
-      runDiskSteps(this.#segment.close(), ignore);
+      runDiskCoroutine(this.#segment.close(), ignore);
     this.#segment = batch.segment;
     this.#current = batch;
     this.#startedMs = this.#options.clock.nowMs();

@@ -13,7 +13,7 @@ import {
   textRecord,
   tryOpenJournal,
 } from './testing/stage.ts';
-import { WatchedDisk } from './testing/watched-disk.ts';
+import { InstrumentedDisk } from './testing/watched-disk.ts';
 
 /** Appends until the journal refuses, and returns the number of accepted records. */
 async function fill(at: Story, opened: OpenedTestJournal, from: number): Promise<number> {
@@ -35,7 +35,7 @@ describe('a failed journal write', () => {
     let ends = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const at = begin(seed, { writeFailureChance: 0.05 });
-      const disk = new WatchedDisk(at.host.disk);
+      const disk = new InstrumentedDisk(at.host.disk);
       const { opened } = await tryOpenJournal(at, { segmentBytes: 1024, disk });
       // No file stays open, whether the failure occurs during opening or later.
       if (opened === undefined) expect(disk.openFiles, `seed ${seed}`).toBe(0);
@@ -72,7 +72,7 @@ describe('a failed journal write', () => {
 
   it('closes the files of both active segments before the folder is unlocked', async () => {
     const at = begin(1, { latencyMsMin: 10, latencyMsMax: 20 });
-    const disk = new WatchedDisk(at.host.disk);
+    const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { segmentBytes: 1024, disk });
     await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
     // The next segment is ready. Two of these records go into the current one, and the others into the next.
@@ -87,7 +87,7 @@ describe('a failed journal write', () => {
 
   it('leaves no file open when it occurs while the journal opens', async () => {
     const at = begin(1);
-    const disk = new WatchedDisk(at.host.disk);
+    const disk = new InstrumentedDisk(at.host.disk);
     disk.failing = { write: 'io' };
     expect(await tryOpenJournal(at, { disk })).toMatchObject({
       outcome: { ok: false, failure: { kind: 'disk' } },
@@ -119,7 +119,7 @@ describe('a failed journal write', () => {
 describe('a failed directory sync', () => {
   it('stops the journal when it follows the rename of a snapshot', async () => {
     const at = begin(1);
-    const disk = new WatchedDisk(at.host.disk);
+    const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { disk });
     await opened.append(textRecord('r0'));
     disk.failing = { syncDirectory: 'io' };
@@ -136,7 +136,7 @@ describe('a failed directory sync', () => {
 describe('a journal without free file descriptors', () => {
   it('refuses records while it cannot open a segment, and then recovers', async () => {
     const at = begin(1);
-    const disk = new WatchedDisk(at.host.disk);
+    const disk = new InstrumentedDisk(at.host.disk);
     let opened = await openTestJournal(at, { segmentBytes: 1024, disk });
     disk.failing = { open: 'too-many-open', syncDirectory: 'too-many-open' };
     const taken = await fill(at, opened, 0);
@@ -162,7 +162,7 @@ describe('a journal without free file descriptors', () => {
 
   it('delays a snapshot until its directory sync succeeds', async () => {
     const at = begin(1);
-    const disk = new WatchedDisk(at.host.disk);
+    const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { disk });
     await opened.append(textRecord('r0'));
     disk.failing = { syncDirectory: 'too-many-open' };

@@ -13,7 +13,7 @@ import {
   withFile,
 } from './testing/stage.ts';
 import { JournalUnderTest } from './testing/subject.ts';
-import { WatchedDisk } from './testing/watched-disk.ts';
+import { InstrumentedDisk } from './testing/watched-disk.ts';
 
 const blockBytes = 4096;
 const segmentBytes = 8 * blockBytes;
@@ -75,7 +75,7 @@ describe('a journal on a nearly full disk', () => {
 
   it('retries preallocation with a growing backoff', async () => {
     const at = simulatedJournalFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
-    const disk = new WatchedDisk(at.host.disk);
+    const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { segmentBytes, disk });
     await fill(at, opened);
     const { write } = disk.counts;

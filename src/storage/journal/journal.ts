@@ -3,18 +3,18 @@ import { assert, type Observe } from '../../foundation/std/index.ts';
 import { GroupCommit } from './commit.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
-import type { RecoveredState } from './recovery/recover.ts';
+import type { RecoveredJournalState } from './recovery/recover.ts';
 import type { JournalSegment } from './segment.ts';
 import { SegmentPreallocator } from './segment-preallocator.ts';
 import { type SnapshotSource, writeSnapshot } from './snapshot-writer.ts';
 import {
   awaitDiskOperation,
+  type DiskCoroutine,
   DiskStepFailure,
-  type DiskSteps,
-  runDiskSteps,
+  runDiskCoroutine,
   tryDiskOperation,
 } from './steps.ts';
-import { frameBytes } from './wire.ts';
+import { journalFrameHeaderBytes } from './wire.ts';
 
 export type Refusal = 'full' | 'busy' | 'stopped';
 
@@ -70,7 +70,7 @@ export interface JournalResources {
   readonly observe: Observe<JournalEvent>;
   readonly fatal: (failure: DiskFailure) => void;
   readonly lock: DiskLock;
-  readonly past: RecoveredState;
+  readonly past: RecoveredJournalState;
 }
 
 /** A recovered journal. New records start in a new segment. */
@@ -130,7 +130,7 @@ export class OpenedJournal implements Journal {
   }
 
   /** Creates the first segment, unless the disk is full. After a failure the journal is unusable. */
-  *start(): DiskSteps<void> {
+  *start(): DiskCoroutine<void> {
     yield* this.#retire();
     this.#preallocator.prepare();
     yield* after((done) => this.#preallocator.whenSettled(done));
@@ -148,7 +148,7 @@ export class OpenedJournal implements Journal {
   append(record: Uint8Array, durable: () => void): boolean {
     const { byteLength } = record;
     assert(byteLength > 0 && byteLength <= limits.recordBytesMax, 'a record is 1 byte to 8 MiB long');
-    const bytes = frameBytes + byteLength;
+    const bytes = journalFrameHeaderBytes + byteLength;
     const segment = this.#placeFor(bytes);
     if (typeof segment === 'string') {
       this.#refusing = segment;
@@ -172,7 +172,7 @@ export class OpenedJournal implements Journal {
     const next = source(position);
     // The preallocator stops retrying during the snapshot, which may free the space that it lacks.
     this.#preallocator.yields = true;
-    runDiskSteps(this.#makeSnapshot(position, next), (outcome) => {
+    runDiskCoroutine(this.#makeSnapshot(position, next), (outcome) => {
       this.#snapshotInProgress = false;
       this.#preallocator.yields = false;
       if (outcome.ok) {
@@ -193,7 +193,7 @@ export class OpenedJournal implements Journal {
   close(done: () => void): void {
     this.#stopped = true;
     this.#refusing = 'stopped';
-    runDiskSteps(this.#closing(), done);
+    runDiskCoroutine(this.#closing(), done);
   }
 
   #placeFor(bytes: number): JournalSegment | Refusal {
@@ -212,7 +212,7 @@ export class OpenedJournal implements Journal {
     return next;
   }
 
-  *#makeSnapshot(position: number, next: () => Uint8Array | undefined): DiskSteps<number> {
+  *#makeSnapshot(position: number, next: () => Uint8Array | undefined): DiskCoroutine<number> {
     const { disk, folder, past } = this.#opened;
     const givenUp = (): DiskFailure | undefined => this.#abortReason(position);
     const covered = (done: () => void): void => this.#whenCovered(position, done);
@@ -254,7 +254,7 @@ export class OpenedJournal implements Journal {
    * Makes the name of an installed snapshot durable. A failure leaves the state on disk unknown, so it is
    * fatal.
    */
-  *#syncDirectory(): DiskSteps<void> {
+  *#syncDirectory(): DiskCoroutine<void> {
     const { disk, folder, clock } = this.#opened;
     for (;;) {
       const synced = yield* tryDiskOperation<void>((done) => disk.syncDirectory(folder, done));
@@ -269,7 +269,7 @@ export class OpenedJournal implements Journal {
   /**
    * On a full disk the last segment is also removed, if a snapshot covers it and it takes no more records.
    */
-  *#retire(): DiskSteps<void> {
+  *#retire(): DiskCoroutine<void> {
     const { past, olderSnapshots } = this.#opened;
     const isUsedUp = this.#segment === undefined || this.#refusing === 'full';
     if (this.#preallocator.full && isUsedUp && past.segmentIndex.covers(this.#position, olderSnapshots)) {
@@ -280,7 +280,7 @@ export class OpenedJournal implements Journal {
     yield* past.segmentIndex.retire(this.#opened);
   }
 
-  *#closing(): DiskSteps<void> {
+  *#closing(): DiskCoroutine<void> {
     yield* after((done) => this.#commit.whenDurable(this.#position, done));
     this.#preallocator.stop();
     yield* after((done) => this.#preallocator.whenSettled(done));
@@ -309,6 +309,6 @@ export class OpenedJournal implements Journal {
   }
 }
 
-function after(wait: (done: () => void) => void): DiskSteps<void> {
+function after(wait: (done: () => void) => void): DiskCoroutine<void> {
   return awaitDiskOperation<void>((done) => wait(() => done({ ok: true, value: undefined })));
 }

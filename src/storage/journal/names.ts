@@ -11,7 +11,7 @@ export function snapshotFileName(position: number): string {
   return `${digits(position)}.snapshot`;
 }
 
-export function temporaryFileName(position: number): string {
+export function temporarySnapshotFileName(position: number): string {
   return `${snapshotFileName(position)}.tmp`;
 }
 
@@ -55,7 +55,7 @@ export function parseJournalFileNames(names: readonly string[]): JournalFileList
 }
 
 /** Returns the number of the next damage incident, and the quarantine files that are too old to keep. */
-export function nextDamageIncident(asides: JournalFileListing['asides']): {
+export function planQuarantineRotation(asides: JournalFileListing['asides']): {
   readonly turn: number;
   readonly tooOld: string[];
 } {

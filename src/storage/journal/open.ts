@@ -6,12 +6,12 @@ import type { JournalEvent } from './events.ts';
 import { type Journal, OpenedJournal } from './journal.ts';
 import { limits } from './limits.ts';
 import { lockFileName } from './names.ts';
-import { type RecoveredState, type Replay, recoverJournal } from './recovery/recover.ts';
+import { type RecoveredJournalState, type Replay, recoverJournal } from './recovery/recover.ts';
 import {
   awaitDiskOperation,
+  type DiskCoroutine,
   DiskStepFailure,
-  type DiskSteps,
-  runDiskSteps,
+  runDiskCoroutine,
   tryDiskOperation,
 } from './steps.ts';
 
@@ -43,7 +43,7 @@ export type OpenOutcome =
   | { readonly ok: true; readonly journal: Journal; readonly recovered: Recovered }
   | { readonly ok: false; readonly failure: OpenFailure };
 
-export type Recovered = Pick<RecoveredState, 'position' | 'snapshotPosition' | 'records' | 'damage'>;
+export type Recovered = Pick<RecoveredJournalState, 'position' | 'snapshotPosition' | 'records' | 'damage'>;
 
 /** `message` says what happened and what to do. */
 export type OpenFailure =
@@ -65,13 +65,13 @@ export function openJournal(
   const { segmentBytes = limits.segmentBytes } = options;
   const isPossible = segmentBytes >= limits.segmentBytesMin && segmentBytes <= limits.segmentBytesMax;
   assert(Number.isInteger(segmentBytes) && isPossible, 'a segment has a possible size');
-  runDiskSteps(opening(options, replay), (outcome) => {
+  runDiskCoroutine(opening(options, replay), (outcome) => {
     if (outcome.ok) done(outcome.value);
     else done({ ok: false, failure: diskFailed(options.folder, outcome.failure) });
   });
 }
 
-function* opening(options: JournalOptions, replay: Replay): DiskSteps<OpenOutcome> {
+function* opening(options: JournalOptions, replay: Replay): DiskCoroutine<OpenOutcome> {
   const { disk, folder } = options;
   yield* makeFolder(disk, folder);
   const locked = yield* tryDiskOperation<DiskLock>((done) => disk.lock(`${folder}/${lockFileName}`, done));
@@ -90,7 +90,11 @@ function* opening(options: JournalOptions, replay: Replay): DiskSteps<OpenOutcom
   }
 }
 
-function* openAfter(options: JournalOptions, lock: DiskLock, past: RecoveredState): DiskSteps<OpenOutcome> {
+function* openAfter(
+  options: JournalOptions,
+  lock: DiskLock,
+  past: RecoveredJournalState,
+): DiskCoroutine<OpenOutcome> {
   const { segmentBytes = limits.segmentBytes, olderSnapshots = 0, observe = ignore } = options;
   const { position, snapshotPosition, records, damage } = past;
   const opened = { ...options, segmentBytes, olderSnapshots, observe, lock, past };
@@ -100,7 +104,7 @@ function* openAfter(options: JournalOptions, lock: DiskLock, past: RecoveredStat
 }
 
 /** Creates the folder and its parents durably. Some may exist without being durable, after a crash. */
-function* makeFolder(disk: Disk, folder: string): DiskSteps<void> {
+function* makeFolder(disk: Disk, folder: string): DiskCoroutine<void> {
   const listed = yield* tryDiskOperation<readonly string[]>((done) => disk.list(folder, done));
   if (!listed.ok) yield* awaitDiskOperation<void>((done) => disk.makeDirectory(folder, done));
   for (let child = folder; dirname(child) !== child; child = dirname(child)) {

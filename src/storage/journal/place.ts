@@ -1,5 +1,5 @@
 import type { Disk, DiskFile } from '../../foundation/host/index.ts';
-import { awaitDiskOperation, type DiskSteps, tryDiskOperation } from './steps.ts';
+import { awaitDiskOperation, type DiskCoroutine, tryDiskOperation } from './steps.ts';
 
 /** Where a journal's files are. */
 export interface JournalLocation {
@@ -11,8 +11,8 @@ export interface JournalLocation {
 export function* withFile<T>(
   place: JournalLocation,
   name: string,
-  use: (file: DiskFile) => DiskSteps<T>,
-): DiskSteps<T> {
+  use: (file: DiskFile) => DiskCoroutine<T>,
+): DiskCoroutine<T> {
   const path = `${place.folder}/${name}`;
   const file = yield* awaitDiskOperation<DiskFile>((done) =>
     place.disk.open(path, { create: false }, done),

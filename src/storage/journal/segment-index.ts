@@ -1,6 +1,6 @@
 import { segmentFileName, snapshotFileName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { type DiskSteps, tryDiskOperation } from './steps.ts';
+import { type DiskCoroutine, tryDiskOperation } from './steps.ts';
 
 /** A segment, and the sequence number of its first record. */
 export interface SegmentStart {
@@ -43,7 +43,7 @@ export class SegmentIndex {
    * Removes the files that recovery no longer needs: the segments before the oldest retained snapshot, and
    * all but the newest snapshots. A failed removal is retried the next time.
    */
-  *retire(place: JournalLocation & { readonly olderSnapshots: number }): DiskSteps<void> {
+  *retire(place: JournalLocation & { readonly olderSnapshots: number }): DiskCoroutine<void> {
     const { disk, folder, olderSnapshots } = place;
     const oldest = this.#snapshots.at(-1 - olderSnapshots);
     // With too few snapshots, the fallback is the empty state, which needs all segments.

@@ -4,7 +4,7 @@ import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { JournalLocation } from './place.ts';
 import { JournalSegment } from './segment.ts';
-import { type DiskSteps, runDiskSteps } from './steps.ts';
+import { type DiskCoroutine, runDiskCoroutine } from './steps.ts';
 
 export interface PreallocatorOptions extends JournalLocation {
   readonly clock: Clock;
@@ -107,14 +107,14 @@ export class SegmentPreallocator {
   }
 
   /** Must be called after `stop`, once the preallocator has settled. */
-  *close(): DiskSteps<void> {
+  *close(): DiskCoroutine<void> {
     if (this.#next !== undefined) yield* this.#next.close();
   }
 
   #make(segment: JournalSegment): void {
     this.#making = segment;
     this.#isInProgress = true;
-    runDiskSteps(segment.make(this.#options), (outcome) => {
+    runDiskCoroutine(segment.make(this.#options), (outcome) => {
       this.#isInProgress = false;
       if (outcome.ok) this.#made(segment);
       else if (outcome.failure.kind === 'full' && segment.shrink()) this.#shrink(segment);

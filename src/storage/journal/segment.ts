@@ -2,8 +2,8 @@ import type { DiskFile } from '../../foundation/host/index.ts';
 import { must } from '../../foundation/std/index.ts';
 import { segmentFileName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from './steps.ts';
-import { blockBytes, zeroBytes } from './wire.ts';
+import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure, tryDiskOperation } from './steps.ts';
+import { headerBlockBytes, zeroBytes } from './wire.ts';
 
 /**
  * A zero-filled file that records overwrite. Its blocks are allocated, so a write needs no new space and
@@ -43,12 +43,12 @@ export class JournalSegment {
 
   /** Bytes still available for frames. */
   get leftBytes(): number {
-    return this.#plannedBytes - Math.max(this.usedBytes, blockBytes);
+    return this.#plannedBytes - Math.max(this.usedBytes, headerBlockBytes);
   }
 
   /** Plans the segment's size for at least `bytes` of frames. */
   planFor(bytes: number): void {
-    this.#plannedBytes = Math.max(this.#plannedBytes, blockBytes + bytes);
+    this.#plannedBytes = Math.max(this.#plannedBytes, headerBlockBytes + bytes);
   }
 
   /** Reduces the planned size to the records already assigned. Returns false if that saves nothing. */
@@ -63,7 +63,7 @@ export class JournalSegment {
    * Creates the file, or its missing part, and may be called again after a failure. If the whole file does
    * not fit, it releases all its space, which a snapshot may need in order to free more.
    */
-  *make({ disk, folder }: JournalLocation): DiskSteps<void> {
+  *make({ disk, folder }: JournalLocation): DiskCoroutine<void> {
     const path = `${folder}/${segmentFileName(this.number)}`;
     this.#file ??= yield* awaitDiskOperation<DiskFile>((done) =>
       disk.open(path, { create: true, writeThrough: true }, done),
@@ -82,13 +82,13 @@ export class JournalSegment {
   }
 
   /** Closes the file after any write in flight. A failure is ignored, because all writes are durable. */
-  *close(): DiskSteps<void> {
+  *close(): DiskCoroutine<void> {
     const file = this.#file;
     this.#file = undefined;
     if (file !== undefined) yield* tryDiskOperation<void>((done) => file.close(done));
   }
 
-  *#fill(file: DiskFile, toBytes: number): DiskSteps<void> {
+  *#fill(file: DiskFile, toBytes: number): DiskCoroutine<void> {
     while (this.#filledBytes < toBytes) {
       const position = this.#filledBytes;
       const part = zeroBytes.subarray(0, toBytes - position);
@@ -97,7 +97,7 @@ export class JournalSegment {
     }
   }
 
-  *#releaseSpace(file: DiskFile): DiskSteps<void> {
+  *#releaseSpace(file: DiskFile): DiskCoroutine<void> {
     this.#filledBytes = this.#sizeBytes;
     yield* tryDiskOperation<void>((done) => file.truncate(this.#filledBytes, done));
   }

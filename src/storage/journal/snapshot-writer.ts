@@ -1,10 +1,10 @@
 import type { DiskFailure, DiskFile } from '../../foundation/host/index.ts';
 import { assert } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
-import { snapshotFileName, temporaryFileName } from './names.ts';
+import { snapshotFileName, temporarySnapshotFileName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from './steps.ts';
-import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
+import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure, tryDiskOperation } from './steps.ts';
+import { headerBlockBytes, journalFrameHeaderBytes, writeFrame, writeHeaderBlock } from './wire.ts';
 
 /**
  * The source of a snapshot. It is called once inside `snapshot`, and returns a function that yields one chunk
@@ -13,7 +13,7 @@ import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
  */
 export type SnapshotSource = (position: number) => () => Uint8Array | undefined;
 
-export interface SnapshotPlan extends JournalLocation {
+export interface WriteSnapshotOptions extends JournalLocation {
   readonly position: number;
   readonly next: () => Uint8Array | undefined;
   /** Returns the reason to abort, or undefined to continue. */
@@ -27,9 +27,9 @@ export interface SnapshotPlan extends JournalLocation {
  * durable. Returns its size in bytes. Each write is write-through, because one large sync at the end would
  * delay all concurrent commits.
  */
-export function* writeSnapshot(plan: SnapshotPlan): DiskSteps<number> {
+export function* writeSnapshot(plan: WriteSnapshotOptions): DiskCoroutine<number> {
   const { disk, folder, position } = plan;
-  const temporary = `${folder}/${temporaryFileName(position)}`;
+  const temporary = `${folder}/${temporarySnapshotFileName(position)}`;
   const file = yield* awaitDiskOperation<DiskFile>((done) =>
     disk.open(temporary, { create: true, writeThrough: true }, done),
   );
@@ -51,7 +51,7 @@ export function* writeSnapshot(plan: SnapshotPlan): DiskSteps<number> {
   }
 }
 
-function* writeAll(plan: SnapshotPlan, file: DiskFile): DiskSteps<number> {
+function* writeAll(plan: WriteSnapshotOptions, file: DiskFile): DiskCoroutine<number> {
   // Discards the remains of an aborted snapshot at the same position.
   yield* awaitDiskOperation<void>((done) => file.truncate(0, done));
   const part = new SnapshotPart();
@@ -63,7 +63,7 @@ function* writeAll(plan: SnapshotPlan, file: DiskFile): DiskSteps<number> {
       const chunk = plan.next();
       if (chunk === undefined) {
         ended = true;
-        part.footer(chunks, written + part.length + blockBytes);
+        part.footer(chunks, written + part.length + headerBlockBytes);
         break;
       }
       part.chunk(chunk, chunks++);
@@ -77,14 +77,14 @@ function* writeAll(plan: SnapshotPlan, file: DiskFile): DiskSteps<number> {
   return written;
 }
 
-function stopIfGivenUp(plan: SnapshotPlan): void {
+function stopIfGivenUp(plan: WriteSnapshotOptions): void {
   const reason = plan.givenUp();
   if (reason !== undefined) throw new DiskStepFailure(reason);
 }
 
 /** The bytes of a snapshot that are written in one event-loop turn. */
 class SnapshotPart {
-  #bytes = new Uint8Array(limits.snapshotTurnBytes + blockBytes);
+  #bytes = new Uint8Array(limits.snapshotTurnBytes + headerBlockBytes);
   #view = new DataView(this.#bytes.buffer);
   #length = 0;
 
@@ -103,7 +103,7 @@ class SnapshotPart {
   chunk(payload: Uint8Array, sequence: number): void {
     const { byteLength } = payload;
     assert(byteLength > 0 && byteLength <= limits.recordBytesMax, 'a chunk is 1 byte to 8 MiB long');
-    this.#makeRoom(frameBytes + byteLength);
+    this.#makeRoom(journalFrameHeaderBytes + byteLength);
     const into = { bytes: this.#bytes, view: this.#view };
     this.#length = writeFrame(into, this.#length, { payload, sequence, opens: false });
   }
@@ -116,9 +116,9 @@ class SnapshotPart {
   }
 
   #block(magic: 'HFsnapsh' | 'HFsnpend', one: number, other: number): void {
-    this.#makeRoom(blockBytes);
-    writeBlock(new DataView(this.#bytes.buffer, this.#length), magic, one, other);
-    this.#length += blockBytes;
+    this.#makeRoom(headerBlockBytes);
+    writeHeaderBlock(new DataView(this.#bytes.buffer, this.#length), magic, one, other);
+    this.#length += headerBlockBytes;
   }
 
   #makeRoom(bytes: number): void {

@@ -7,9 +7,9 @@ type Operation = (done: Done<unknown>) => void;
  * equivalent to a chain of callbacks, but allows loops and `try`. It runs wherever the Disk does, including
  * on virtual time.
  */
-export type DiskSteps<T> = Generator<Operation, T, DiskOutcome<unknown>>;
+export type DiskCoroutine<T> = Generator<Operation, T, DiskOutcome<unknown>>;
 
-/** Thrown inside a `DiskSteps` generator when a disk operation fails. `runDiskSteps` always catches it. */
+/** Thrown inside a `DiskCoroutine` generator when a disk operation fails. `runDiskCoroutine` always catches it. */
 export class DiskStepFailure extends Error {
   override readonly name = 'StepFailure';
   readonly failure: DiskFailure;
@@ -21,14 +21,14 @@ export class DiskStepFailure extends Error {
 }
 
 /** Waits for a disk operation. A failure is thrown into the calling generator. */
-export function* awaitDiskOperation<T>(operation: (done: Done<T>) => void): DiskSteps<T> {
+export function* awaitDiskOperation<T>(operation: (done: Done<T>) => void): DiskCoroutine<T> {
   const outcome = yield* tryDiskOperation(operation);
   if (outcome.ok) return outcome.value;
   throw new DiskStepFailure(outcome.failure);
 }
 
 /** Waits for an operation that may fail. */
-export function* tryDiskOperation<T>(operation: (done: Done<T>) => void): DiskSteps<DiskOutcome<T>> {
+export function* tryDiskOperation<T>(operation: (done: Done<T>) => void): DiskCoroutine<DiskOutcome<T>> {
   return (yield operation as Operation) as DiskOutcome<T>;
 }
 
@@ -36,7 +36,7 @@ export function* tryDiskOperation<T>(operation: (done: Done<T>) => void): DiskSt
  * Runs a generator of disk operations to its end. Any exception other than a failed operation is a bug, and
  * is rethrown.
  */
-export function runDiskSteps<T>(steps: DiskSteps<T>, done: Done<T>): void {
+export function runDiskCoroutine<T>(steps: DiskCoroutine<T>, done: Done<T>): void {
   const advance = (outcome: DiskOutcome<unknown> | undefined): void => {
     let result: IteratorResult<Operation, T>;
     try {

@@ -10,7 +10,13 @@ import {
   recordTexts,
   textRecord,
 } from './testing/stage.ts';
-import { containsLaterWrite, dataViewOf, readBlock, writeBlock, writeFrame } from './wire.ts';
+import {
+  containsLaterWriteFrame,
+  dataViewOf,
+  readHeaderBlock,
+  writeFrame,
+  writeHeaderBlock,
+} from './wire.ts';
 
 // Existing journals have these bytes. A format change must raise the version, and keep reading this one.
 const segment = [
@@ -90,13 +96,15 @@ describe('journal files', () => {
 describe('readBlock', () => {
   it('distinguishes valid, zeroed, mismatched, truncated and corrupt blocks', () => {
     const bytes = new Uint8Array(32);
-    expect(readBlock(bytes, 'HFsegmnt')).toEqual({ kind: 'zeros' });
-    writeBlock(dataViewOf(bytes), 'HFsegmnt', 2 ** 53 - 1, 7);
-    expect(readBlock(bytes, 'HFsegmnt')).toEqual({ kind: 'block', one: 2 ** 53 - 1, other: 7 });
-    expect(readBlock(bytes, 'HFsnapsh')).toMatchObject({ what: 'a header of something else (HFsegmnt)' });
-    expect(readBlock(bytes.subarray(0, 31), 'HFsegmnt')).toMatchObject({ kind: 'wrong' });
+    expect(readHeaderBlock(bytes, 'HFsegmnt')).toEqual({ kind: 'zeros' });
+    writeHeaderBlock(dataViewOf(bytes), 'HFsegmnt', 2 ** 53 - 1, 7);
+    expect(readHeaderBlock(bytes, 'HFsegmnt')).toEqual({ kind: 'block', one: 2 ** 53 - 1, other: 7 });
+    expect(readHeaderBlock(bytes, 'HFsnapsh')).toMatchObject({
+      what: 'a header of something else (HFsegmnt)',
+    });
+    expect(readHeaderBlock(bytes.subarray(0, 31), 'HFsegmnt')).toMatchObject({ kind: 'wrong' });
     bytes[20] = 8;
-    expect(readBlock(bytes, 'HFsegmnt')).toMatchObject({ what: 'a header with a wrong checksum' });
+    expect(readHeaderBlock(bytes, 'HFsegmnt')).toMatchObject({ what: 'a header with a wrong checksum' });
   });
 });
 
@@ -121,27 +129,27 @@ describe('holdsLaterWrite', () => {
       view.setUint32(offset + 4, 0x8000_0000 + 8 * 1024 * 1024, true);
       view.setUint32(offset + 8, 600_000, true);
     }
-    expect(containsLaterWrite(bytes, 5)).toBe(true);
-    expect(containsLaterWrite(bytes.subarray(0, 10_000), 5)).toBe(false);
+    expect(containsLaterWriteFrame(bytes, 5)).toBe(true);
+    expect(containsLaterWriteFrame(bytes.subarray(0, 10_000), 5)).toBe(false);
   });
 
   it('finds only an intact frame that opens a write and has a later sequence number', () => {
-    expect(containsLaterWrite(frames([5, 6, 7], [7]), 4)).toBe(true);
-    expect(containsLaterWrite(frames([5, 6, 7], []), 4)).toBe(false);
+    expect(containsLaterWriteFrame(frames([5, 6, 7], [7]), 4)).toBe(true);
+    expect(containsLaterWriteFrame(frames([5, 6, 7], []), 4)).toBe(false);
     // The damaged frame itself and earlier frames do not count.
-    expect(containsLaterWrite(frames([4], [4]), 4)).toBe(false);
-    expect(containsLaterWrite(frames([3], [3]), 4)).toBe(false);
+    expect(containsLaterWriteFrame(frames([4], [4]), 4)).toBe(false);
+    expect(containsLaterWriteFrame(frames([3], [3]), 4)).toBe(false);
     // This sequence number is impossible, because that many records do not fit before it.
-    expect(containsLaterWrite(frames([5000], [5000]), 4)).toBe(false);
+    expect(containsLaterWriteFrame(frames([5000], [5000]), 4)).toBe(false);
     // Sequence numbers beyond 32 bits work too.
-    expect(containsLaterWrite(frames([2 ** 32 + 1], [2 ** 32 + 1]), 2 ** 32 - 1)).toBe(true);
+    expect(containsLaterWriteFrame(frames([2 ** 32 + 1], [2 ** 32 + 1]), 2 ** 32 - 1)).toBe(true);
     const broken = frames([5], [5]);
     broken[120] = 9;
-    expect(containsLaterWrite(broken, 4)).toBe(false);
+    expect(containsLaterWriteFrame(broken, 4)).toBe(false);
   });
 
   it('returns false for 4 MiB of random bytes without timing out', () => {
     const rubbish = new Prng(1).bytes(4 * 1024 * 1024);
-    expect(containsLaterWrite(rubbish, 17)).toBe(false);
+    expect(containsLaterWriteFrame(rubbish, 17)).toBe(false);
   });
 });

@@ -14,16 +14,21 @@ import { limits } from './limits.ts';
  * (number of chunks, bytes of the whole file).
  */
 export const journalFormatVersion = 1;
-export const blockBytes = 32;
-export const frameBytes = 12;
+export const headerBlockBytes = 32;
+export const journalFrameHeaderBytes = 12;
 
-export type BlockMagic = 'HFsegmnt' | 'HFsnapsh' | 'HFsnpend';
+export type HeaderBlockMagic = 'HFsegmnt' | 'HFsnapsh' | 'HFsnpend';
 
 /** The bit of the length field that marks the first record of a write. */
 const openingBit = 0x8000_0000;
 const lengthMask = 0x7fff_ffff;
 
-export function writeBlock(into: DataView, magic: BlockMagic, one: number, other: number): void {
+export function writeHeaderBlock(
+  into: DataView,
+  magic: HeaderBlockMagic,
+  one: number,
+  other: number,
+): void {
   for (let index = 0; index < 8; index++) into.setUint8(index, magic.charCodeAt(index));
   into.setUint32(8, journalFormatVersion, true);
   setU64(into, 12, one);
@@ -31,16 +36,16 @@ export function writeBlock(into: DataView, magic: BlockMagic, one: number, other
   into.setUint32(28, crc32(new Uint8Array(into.buffer, into.byteOffset, 28)), true);
 }
 
-export type ReadBlockResult =
+export type ReadHeaderBlockResult =
   | { readonly kind: 'block'; readonly one: number; readonly other: number }
   | { readonly kind: 'zeros' }
   | { readonly kind: 'newer'; readonly version: number }
   | { readonly kind: 'wrong'; readonly what: string };
 
 /** `what` describes the problem in a phrase. A truncated block is invalid too. */
-export function readBlock(bytes: Uint8Array, magic: BlockMagic): ReadBlockResult {
-  if (isZero(bytes)) return { kind: 'zeros' };
-  if (bytes.byteLength < blockBytes) return { kind: 'wrong', what: 'a header that is cut off' };
+export function readHeaderBlock(bytes: Uint8Array, magic: HeaderBlockMagic): ReadHeaderBlockResult {
+  if (isAllZeroBytes(bytes)) return { kind: 'zeros' };
+  if (bytes.byteLength < headerBlockBytes) return { kind: 'wrong', what: 'a header that is cut off' };
   const view = dataViewOf(bytes);
   const sum = crc32(bytes.subarray(0, 28));
   if (view.getUint32(28, true) !== sum) return { kind: 'wrong', what: 'a header with a wrong checksum' };
@@ -58,10 +63,10 @@ export function writeFrame(
   frame: { readonly payload: Uint8Array; readonly sequence: number; readonly opens: boolean },
 ): number {
   const { payload, sequence, opens } = frame;
-  const end = offset + frameBytes + payload.byteLength;
+  const end = offset + journalFrameHeaderBytes + payload.byteLength;
   into.view.setUint32(offset + 4, opens ? payload.byteLength + openingBit : payload.byteLength, true);
   into.view.setUint32(offset + 8, sequence, true);
-  into.bytes.set(payload, offset + frameBytes);
+  into.bytes.set(payload, offset + journalFrameHeaderBytes);
   into.view.setUint32(offset, crc32(into.bytes.subarray(offset + 4, end)), true);
   return end;
 }
@@ -82,7 +87,7 @@ export function isFirstFrameOfWrite(view: DataView, offset: number): boolean {
 }
 
 /** Validates the complete frame at `offset`. Returns the problem, or undefined if there is none. */
-export function frameProblem(
+export function validateJournalFrame(
   bytes: Uint8Array,
   view: DataView,
   at: { readonly offset: number; readonly end: number; readonly sequence: number },
@@ -100,20 +105,21 @@ export function frameProblem(
  * at `sequence` was once written completely, because each write waits for the previous one. Payloads may be
  * full of apparent headers, each with megabytes to checksum, so past a limit it conservatively returns true.
  */
-export function containsLaterWrite(bytes: Uint8Array, sequence: number): boolean {
+export function containsLaterWriteFrame(bytes: Uint8Array, sequence: number): boolean {
   const view = dataViewOf(bytes);
-  const framesMax = Math.ceil(bytes.byteLength / (frameBytes + 1));
+  const framesMax = Math.ceil(bytes.byteLength / (journalFrameHeaderBytes + 1));
   let summedBytes = 0;
-  for (let offset = 0; offset + frameBytes < bytes.byteLength; offset++) {
+  for (let offset = 0; offset + journalFrameHeaderBytes < bytes.byteLength; offset++) {
     if (!isFirstFrameOfWrite(view, offset)) continue;
     const later = (view.getUint32(offset + 8, true) - sequence) >>> 0;
     if (later === 0 || later > framesMax) continue;
     const length = frameLength(view, offset);
-    const end = offset + frameBytes + (length ?? 0);
+    const end = offset + journalFrameHeaderBytes + (length ?? 0);
     if (length === undefined || end > bytes.byteLength) continue;
     summedBytes += end - offset;
     if (summedBytes > limits.searchBytesMax) return true;
-    if (frameProblem(bytes, view, { offset, end, sequence: sequence + later }) === undefined) return true;
+    if (validateJournalFrame(bytes, view, { offset, end, sequence: sequence + later }) === undefined)
+      return true;
   }
   return false;
 }
@@ -124,7 +130,7 @@ export function dataViewOf(bytes: Uint8Array): DataView {
 
 export const zeroBytes: Uint8Array = new Uint8Array(limits.zeroBytesMax);
 
-export function isZero(bytes: Uint8Array): boolean {
+export function isAllZeroBytes(bytes: Uint8Array): boolean {
   for (let from = 0; from < bytes.byteLength; from += zeroBytes.byteLength) {
     const part = bytes.subarray(from, from + zeroBytes.byteLength);
     if (Buffer.compare(part, zeroBytes.subarray(0, part.byteLength)) !== 0) return false;

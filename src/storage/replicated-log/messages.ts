@@ -84,7 +84,7 @@ const names = new Map<number, RaftMessage['kind']>(
 const writer = new ByteWriter(64 * 1024);
 
 /** The header that precedes each message and describes its sender. */
-export interface MessageSender {
+export interface RaftSenderHeader {
   readonly id: number;
   /**
    * The total number of votes and entries that the sender has made durable. Receivers remember it, so that
@@ -93,7 +93,7 @@ export interface MessageSender {
   readonly mark: number;
 }
 
-export function encodeMessage(message: RaftMessage, { id, mark }: MessageSender): Uint8Array {
+export function encodeMessage(message: RaftMessage, { id, mark }: RaftSenderHeader): Uint8Array {
   writer.varint(id);
   writer.varint(mark);
   if (message.kind !== 'recall') writer.varint(message.term);
@@ -141,7 +141,7 @@ export function encodeMessage(message: RaftMessage, { id, mark }: MessageSender)
 export function decodeMessage(
   kind: number,
   payload: Uint8Array,
-): { readonly sender: MessageSender; readonly message: RaftMessage } {
+): { readonly sender: RaftSenderHeader; readonly message: RaftMessage } {
   const reader = new ByteReader(payload);
   const sender = { id: reader.varint(), mark: reader.varint() };
   const message = readMessage(names.get(kind), reader);

@@ -17,7 +17,7 @@ export type LogRecord =
 export interface SnapshotHead {
   readonly id: number;
   readonly ballot: TermAndVote;
-  /** The number of votes and entries made durable so far; see `PeerDurableCounts`. */
+  /** The number of votes and entries made durable so far; see `PeerDurableWriteCounts`. */
   readonly mark: number;
   readonly marks: ReadonlyMap<number, number>;
   /** The position of the last entry that the snapshot's state includes. */

@@ -1,12 +1,12 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { annotatedRuns } from './testing/stories.ts';
+import { raftWalkthroughs } from './testing/stories.ts';
 
 /** `UPDATE_STORIES=1 npm test -- src/storage/replicated-log` rewrites them. Review the diff. */
 const mustUpdate = process.env.UPDATE_STORIES === '1';
 
-it.each(Object.entries(annotatedRuns))('story %s matches its recorded trace', (name, tell) => {
+it.each(Object.entries(raftWalkthroughs))('story %s matches its recorded trace', (name, tell) => {
   const file = path.join(import.meta.dirname, 'testdata', `${name}.txt`);
   const told = tell();
   if (mustUpdate) writeFileSync(file, told);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
-import { forEachSeed, pick } from '../../foundation/std/testing/index.ts';
+import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
 import { DeduplicationTable } from './core/requests.ts';
 import { decodeMessage, encodeMessage, raftMessageKinds } from './messages.ts';
 import { decodeChunk, decodeRecord, encodeChunk, encodeRecord } from './records.ts';
@@ -52,7 +52,10 @@ describe.each(formats)('%s', (_, whole, read) => {
     const before = process.memoryUsage().arrayBuffers;
     forEachSeed(600, (prng) => {
       const good = whole(prng);
-      const damaged = pick(prng, [flipped, cut, overwritten, garbage])(prng, Buffer.from(good));
+      const damaged = pickRandomElement(prng, [flipped, cut, overwritten, garbage])(
+        prng,
+        Buffer.from(good),
+      );
       try {
         read(damaged);
       } catch (error) {

@@ -4,7 +4,14 @@ import { forEachSeed } from '../../foundation/std/testing/index.ts';
 import type { LogEntry } from './core/entry.ts';
 import { limits } from './limits.ts';
 import { randomEntry, votersWithIds } from './testing/entries.ts';
-import { commandEntry, emptyEntry, membersEntry, readEntries, readEntry, wireVersion } from './wire.ts';
+import {
+  commandEntry,
+  emptyEntry,
+  membershipLogEntry,
+  readEntries,
+  readEntry,
+  wireVersion,
+} from './wire.ts';
 
 /**
  * Golden encodings that existing disks and other versions rely on. A change makes journals unreadable and
@@ -16,7 +23,7 @@ const golden: readonly (readonly [string, LogEntry, string])[] = [
   ['a command with a request', commandEntry(1, Buffer.from('abc'), 'q1'), '020102713103616263'],
   [
     'members',
-    membersEntry(2, [...votersWithIds(1), { id: 300, address: 'a:1', isVoter: false }]),
+    membershipLogEntry(2, [...votersWithIds(1), { id: 300, address: 'a:1', isVoter: false }]),
     '030202' + '0102723101' + 'ac0203613a3100',
   ],
 ];
@@ -58,7 +65,7 @@ describe('the entry format', () => {
 
   it('round-trips the maximum number of members', () => {
     const ids = Array.from({ length: limits.membersMax }, (_, index) => index + 1);
-    const entry = membersEntry(1, votersWithIds(...ids));
+    const entry = membershipLogEntry(1, votersWithIds(...ids));
     expect(readEntry(new ByteReader(entry.encoded))).toEqual(entry);
   });
 });

@@ -32,7 +32,7 @@ export function commandEntry(term: number, command: Uint8Array, request: string)
   return { kind: 'command', term, request, commandBytes: command.byteLength, encoded };
 }
 
-export function membersEntry(term: number, seats: readonly Seat[]): LogEntry {
+export function membershipLogEntry(term: number, seats: readonly Seat[]): LogEntry {
   writer.u8(kinds.members);
   writer.varint(term);
   writeMembership(writer, seats);

@@ -9,14 +9,14 @@ import type { AnyTables, Database } from '../../storage/database/index.ts';
 import { runInThread, type VirtualProcess } from '../virtual-node/index.ts';
 import { withDatabaseFaults } from './engine.ts';
 import { engineApplicationName, simulatedDatabaseUrl } from './postgres/address.ts';
-import type { RunFaultsAndLog } from './world.ts';
+import type { SimulationRunContext } from './world.ts';
 
 type Open = typeof engineFactory.open;
 type Opened = Parameters<Open>;
 
 /** The databases of one run. The instances of a service share one SQLite engine, as they would a file. */
 export class SimulatedDatabases {
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   /** Owns the timers of the SQLite engines. */
   readonly #sqlite: VirtualProcess;
   readonly #files = new Map<string, Promise<DatabaseEngine>>();
@@ -25,9 +25,9 @@ export class SimulatedDatabases {
   /** The database of each program, which it may share with another. */
   #aliases: ReadonlyMap<string, string> = new Map();
 
-  constructor(world: RunFaultsAndLog) {
+  constructor(world: SimulationRunContext) {
     this.#world = world;
-    this.#sqlite = world.universe.spawn({ name: sqliteProcess, env: {} });
+    this.#sqlite = world.universe.spawn({ name: sqliteProcessName, env: {} });
   }
 
   /** Takes the place of `engineFactory.open` in a simulated process. */
@@ -89,4 +89,4 @@ function markedAsEngine(place: Opened[0]): Opened[0] {
   return { ...place, url: `${place.url}${separator}application_name=${engineApplicationName}` };
 }
 
-export const sqliteProcess = 'sqlite';
+export const sqliteProcessName = 'sqlite';

@@ -4,15 +4,15 @@ import { describeError, must } from '../../foundation/std/index.ts';
 import { type Discovery, type Instance, instanceAt } from '../../network/calls/index.ts';
 import { currentProcess, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
-import type { RunFaultsAndLog } from './world.ts';
+import type { SimulationRunContext } from './world.ts';
 
 /** Lists the instances of a run without a config, which is much cheaper than running the registry. */
 export class SimulatedDiscovery implements Discovery {
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #instances: ReadonlyMap<string, Map<string, Instance>>;
   readonly #watchers = new Set<{ readonly service: string; notify(): void }>();
 
-  constructor(world: RunFaultsAndLog, services: readonly string[]) {
+  constructor(world: SimulationRunContext, services: readonly string[]) {
     this.#world = world;
     this.#instances = new Map(services.map((name) => [name, new Map()]));
   }

@@ -12,7 +12,7 @@ import {
   isPlatformTable,
   tableNamesInSql,
 } from './points.ts';
-import type { RunFaultsAndLog } from './world.ts';
+import type { SimulationRunContext } from './world.ts';
 
 type Statement = Parameters<TransactionSession['query']>[0];
 type Result = Awaited<ReturnType<TransactionSession['query']>>;
@@ -24,7 +24,7 @@ const heartbeat = /holdfast_\w*_(members|readers)/i;
 const write = /^\s*(?!select|with|\s)|^\s*with\b.*\b(insert into|delete from|update \S+ set)\b/is;
 
 interface EngineUser {
-  readonly world: RunFaultsAndLog;
+  readonly world: SimulationRunContext;
   readonly process: VirtualProcess;
   readonly isShared: boolean;
 }
@@ -36,7 +36,7 @@ interface EngineUser {
  */
 export function withDatabaseFaults(
   engine: DatabaseEngine,
-  world: RunFaultsAndLog,
+  world: SimulationRunContext,
   process: VirtualProcess,
   isShared: boolean,
 ): DatabaseEngine {
@@ -83,7 +83,7 @@ async function reach(user: EngineUser, point: FaultPoint): Promise<void> {
 
 /** Returns the fault point after a read, or undefined for the platform's own polling. */
 function pointAfterRead(
-  world: RunFaultsAndLog,
+  world: SimulationRunContext,
   statement: Statement,
   { rows }: Result,
 ): FaultPoint | undefined {

@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { addressOf, type VirtualProcess } from '../virtual-node/index.ts';
+import { hostAndPortOfUrl, type VirtualProcess } from '../virtual-node/index.ts';
 import { parseIfJson } from './calls/values.ts';
-import { formatFaultDuration, type InjectedFault, type RunFaultsAndLog } from './world.ts';
+import { formatFaultDuration, type InjectedFault, type SimulationRunContext } from './world.ts';
 
 /** A mock of an outside API. */
 export type External = (request: Request) => Response | Promise<Response>;
@@ -37,26 +37,26 @@ function describe(fault: InjectedFault, what: string): string {
 }
 
 /** Serves one origin as a simulated process. */
-export class ExternalServer {
+export class SimulatedExternalApi {
   readonly received: ReceivedRequest[] = [];
   /** The requests that this server accepted. The explorer empties the list before each trial. */
   readonly accepted: ReceivedRequest[] = [];
   /** The JSON of the responses to those requests, for the ids and tokens that they issue. */
   readonly responses = new WeakMap<ReceivedRequest, unknown>();
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #origin: URL;
   readonly #handle: External;
   readonly #process: VirtualProcess;
   #downUntilMs = 0;
 
-  constructor(world: RunFaultsAndLog, origin: string, handle: External) {
+  constructor(world: SimulationRunContext, origin: string, handle: External) {
     this.#world = world;
     this.#origin = new URL(origin);
     this.#handle = handle;
     this.#process = world.universe.spawn({ name: this.#origin.host, env: { ...process.env } });
     this.#process.run(() =>
       createServer((request, response) => void this.#serve(request, response)).listen(
-        addressOf(this.#origin),
+        hostAndPortOfUrl(this.#origin),
       ),
     );
   }
@@ -68,7 +68,7 @@ export class ExternalServer {
     if (body === undefined) return;
     const what = `${method} ${path.split('?', 1)}`;
     const world = this.#world;
-    const reach = async (phase: 'before' | 'after'): Promise<RunFaultsAndLog['forcedFailure']> => {
+    const reach = async (phase: 'before' | 'after'): Promise<SimulationRunContext['forcedFailure']> => {
       const held = sender && world.reach(sender, { kind: 'request', phase, tables: [this.#origin.host] });
       const failure = world.takeForcedFailure();
       await held;

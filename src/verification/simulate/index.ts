@@ -6,13 +6,13 @@
 export type { Caller } from './calls/call.ts';
 export { connectClient } from './client.ts';
 export type { External, ReceivedRequest } from './externals.ts';
-export { pick } from './generated/scalars.ts';
+export { pickRandomChoice } from './generated/scalars.ts';
 export { generateValue } from './generated/schema-values.ts';
 export { limits as simulateLimits } from './limits.ts';
 export { CallOutcomeCounter, recordFetch } from './outcomes.ts';
 export { simulatedDatabaseUrl } from './postgres/address.ts';
 export { ServerUnusableError } from './postgres/errors.ts';
-export { type CallFile, readCallFiles } from './programs/calls.ts';
+export { type RequestSourceFile, readRequestSourceFiles } from './programs/calls.ts';
 export type { SchemaSource } from './programs/migration/schema.ts';
 export { nodeCommandsOf } from './programs/node-command.ts';
 export type { SimulatedProgram, SimulationPlan } from './programs.ts';

@@ -6,7 +6,7 @@ import { must, Prng } from '../../foundation/std/index.ts';
 import { currentProcess, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import { type FaultPoint, touchesOnlyPlatformTables } from './points.ts';
-import type { RunFaultsAndLog } from './world.ts';
+import type { SimulationRunContext } from './world.ts';
 
 interface Handler {
   /** For example `the job mail of orders`. */
@@ -55,7 +55,7 @@ export class JobSequencer {
   /** The jobs that the services handle, and those that have run, such as `the job mail of orders`. */
   readonly declared = new Set<string>();
   readonly started = new Set<string>();
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #order: Prng;
   readonly #waiting: (() => void)[] = [];
   /** The job that made each process's latest outside request, which is served in another async context. */
@@ -63,7 +63,7 @@ export class JobSequencer {
   #turn: object | undefined;
   #gate: Promise<void> | undefined;
 
-  constructor(world: RunFaultsAndLog) {
+  constructor(world: SimulationRunContext) {
     this.#world = world;
     this.#order = new Prng(world.universe.seed);
   }

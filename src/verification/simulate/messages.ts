@@ -1,5 +1,5 @@
 import { linkMagic } from '../../network/link/index.ts';
-import { http2Frames, startsHttp2 } from '../virtual-node/index.ts';
+import { http2Frames, startsWithHttp2Preface } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 
 /** A request, a response or other bytes of a connection, as the run's event log shows them. */
@@ -22,7 +22,7 @@ const background = /^\w+ \/(_holdfast\/(events|coordinator)|health|ready)/;
 const frames = { message: 17, request: 18, response: 19, streamOpen: 21, streamData: 22, streamEnd: 23 };
 
 /** Splits the bytes of one connection into messages. A process writes a message's head in one event. */
-export class Conversation {
+export class ConnectionMessageParser {
   /** Tells the connections of a run apart. */
   readonly number: number;
   #protocol: Protocol | undefined;
@@ -162,7 +162,7 @@ export class Conversation {
 
 function protocolOf(bytes: Buffer): Protocol {
   if (bytes.subarray(0, linkMagic.length).equals(linkMagic)) return 'link';
-  if (startsHttp2(bytes)) return 'HTTP/2';
+  if (startsWithHttp2Preface(bytes)) return 'HTTP/2';
   return /^[A-Z]+ (\/|http)/.test(bytes.toString('latin1', 0, 16)) ? 'http' : 'TCP';
 }
 

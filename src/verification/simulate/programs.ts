@@ -1,12 +1,12 @@
 import type { Api } from '../../application/api/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Environment, VirtualProcess } from '../virtual-node/index.ts';
-import type { CallSource, DescribedOperation } from './calls/call.ts';
+import type { DescribedOperation, SimulatedCallSource } from './calls/call.ts';
 import type { SimulatedDiscovery } from './directory.ts';
 import type { SchemaSource } from './programs/migration/schema.ts';
-import { type StandaloneProgram, startStandalone } from './programs/standalone.ts';
+import { type StandaloneProgram, startStandaloneProgram } from './programs/standalone.ts';
 import { infrastructureProcesses } from './traffic.ts';
-import type { RunFaultsAndLog } from './world.ts';
+import type { SimulationRunContext } from './world.ts';
 
 /** One process of the simulated system. It reports its state to its parent, as under `holdfast up`. */
 export interface SimulatedProgram {
@@ -41,14 +41,14 @@ export interface SimulationPlan {
   readonly dataFolder: string;
   readonly schemas: readonly SchemaSource[];
   /** The calls of a recording, or the operations of OpenAPI documents. */
-  readonly calls?: CallSource | DescribedOperation[] | undefined;
+  readonly calls?: SimulatedCallSource | DescribedOperation[] | undefined;
   /** Starts a private server. Resolves to undefined if it is not installed. */
   startServer(kind: 'postgres' | 'redis'): Promise<StartedServer | undefined>;
 }
 
 /** Starts the programs, and restarts each after a crash. Resolves when all are ready and registered. */
 export async function startPrograms(
-  world: RunFaultsAndLog,
+  world: SimulationRunContext,
   programs: readonly SimulatedProgram[],
   directory: SimulatedDiscovery,
 ): Promise<void> {
@@ -64,13 +64,15 @@ export async function startPrograms(
     ({ service }) => service,
   );
   const starts = [...others.values()].flatMap((instances) =>
-    instances[0]?.standalone ? startStandalone(world, instances, directory) : instances.map(startOne),
+    instances[0]?.standalone
+      ? startStandaloneProgram(world, instances, directory)
+      : instances.map(startOne),
   );
   await Promise.all(starts);
 }
 
 function start(
-  world: RunFaultsAndLog,
+  world: SimulationRunContext,
   program: SimulatedProgram,
   directory: SimulatedDiscovery,
   onFirstReady: (() => void) | undefined,

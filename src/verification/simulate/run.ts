@@ -19,28 +19,28 @@ import type { CallReply, SimulatedCall } from './calls/call.ts';
 import { connectClient } from './client.ts';
 import { SimulatedDatabases } from './databases.ts';
 import { SimulatedDiscovery } from './directory.ts';
-import { ExternalServer } from './externals.ts';
+import { SimulatedExternalApi } from './externals.ts';
 import { JobSequencer } from './jobs.ts';
 import { limits } from './limits.ts';
 import { CallOutcomeCounter } from './outcomes.ts';
 import { ServerUnusableError } from './postgres/errors.ts';
-import type { ServerState, SimulatedServers } from './programs/servers.ts';
+import type { SimulatedServers, SimulatedServersState } from './programs/servers.ts';
 import { type SimulatedProgram, type SimulationPlan, startPrograms } from './programs.ts';
 import type { ScenarioSettings, Simulated } from './scenario.ts';
 import { PlatformBackgroundWork } from './tables/platform-work.ts';
-import { SqlStore } from './tables/sql-store.ts';
-import type { BackgroundWork, RowsByTable, TableStore } from './tables/store.ts';
-import type { RunFaultsAndLog } from './world.ts';
+import { SnapshottableSqlStore } from './tables/sql-store.ts';
+import type { BackgroundWorkInspector, RowsByTable, SnapshottableStore } from './tables/store.ts';
+import type { SimulationRunContext } from './world.ts';
 
 const runs = new WeakMap<VirtualCluster, SimulationRun>();
 
 export const simulationRunOf = (process: VirtualProcess): SimulationRun | undefined =>
   runs.get(process.universe);
-export const currentRun = (): SimulationRun =>
+export const currentSimulationRun = (): SimulationRun =>
   must(simulationRunOf(must(currentProcess(), 'a simulated process')), 'a run');
 
 /** Whether an error says that the system cannot be simulated, as opposed to showing a bug in it. */
-export const endsSimulation = (error: unknown): boolean =>
+export const isFatalSimulationError = (error: unknown): boolean =>
   error instanceof SimulationEscapeError || error instanceof ServerUnusableError;
 
 const originOf = ({ port }: SimulatedProgram): string => `http://127.0.0.1:${port}`;
@@ -51,15 +51,15 @@ const serviceOriginOf = ({ port, standalone }: SimulatedProgram): string =>
 
 /** One simulated run: the services, their client, and the faults that they get. */
 export class SimulationRun {
-  readonly world: RunFaultsAndLog;
+  readonly world: SimulationRunContext;
   readonly plan: SimulationPlan;
   readonly outcomes = new CallOutcomeCounter();
   readonly databases: SimulatedDatabases;
   readonly client: VirtualProcess;
   /** The mocks of outside APIs, by origin. */
-  readonly externals = new Map<string, ExternalServer>();
-  readonly stores: TableStore[] = [];
-  readonly background: BackgroundWork[] = [];
+  readonly externals = new Map<string, SimulatedExternalApi>();
+  readonly stores: SnapshottableStore[] = [];
+  readonly background: BackgroundWorkInspector[] = [];
   readonly jobs: JobSequencer;
   readonly applicationTimers = new ApplicationTimers((process) => this.serviceOf(process));
   /** The services that have an `authenticate` of their own. `findAuthenticators` fills it. */
@@ -72,7 +72,7 @@ export class SimulationRun {
   readonly #servers: SimulatedServers;
   #simulated: Simulated | undefined;
 
-  constructor(world: RunFaultsAndLog, plan: SimulationPlan, servers: SimulatedServers) {
+  constructor(world: SimulationRunContext, plan: SimulationPlan, servers: SimulatedServers) {
     this.world = world;
     this.plan = plan;
     this.#servers = servers;
@@ -105,7 +105,7 @@ export class SimulationRun {
     this.stores.push(served.redis);
     this.background.push(served.redis);
     for (const [origin, handle] of Object.entries(externals)) {
-      this.externals.set(new URL(origin).origin, new ExternalServer(world, origin, handle));
+      this.externals.set(new URL(origin).origin, new SimulatedExternalApi(world, origin, handle));
     }
 
     this.outcomes.isRecording = false;
@@ -186,7 +186,7 @@ export class SimulationRun {
   /** Adds the services' databases to `stores`. */
   async openStores(): Promise<void> {
     for (const service of this.databases.services)
-      this.stores.push(await SqlStore.open(service, this.databases.get(service)));
+      this.stores.push(await SnapshottableSqlStore.open(service, this.databases.get(service)));
   }
 
   async snapshot(): Promise<RowsByTable> {
@@ -220,7 +220,7 @@ export class SimulationRun {
     return programs[number % programs.length];
   }
 
-  async #start(served: ServerState): Promise<Simulated> {
+  async #start(served: SimulatedServersState): Promise<Simulated> {
     const { world, client, outcomes, databases } = this;
     const { programs } = this.plan;
     const directory = new SimulatedDiscovery(
@@ -266,7 +266,7 @@ export class SimulationRun {
     };
   }
 
-  #external(origin: string): ExternalServer {
+  #external(origin: string): SimulatedExternalApi {
     const server = this.externals.get(URL.parse(origin)?.origin ?? '');
     if (server === undefined)
       throw new HoldfastError('invalid_argument', `externals has no stand-in for ${origin}.`);

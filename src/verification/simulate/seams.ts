@@ -3,7 +3,7 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createCalls, type RequestOptions } from '../../network/calls/index.ts';
 import { engineFactory } from '../../storage/database/engines/index.ts';
 import type { PatchSet, VirtualProcess } from '../virtual-node/index.ts';
-import { sqliteProcess } from './databases.ts';
+import { sqliteProcessName } from './databases.ts';
 import { recordFetch } from './outcomes.ts';
 import { simulationRunOf } from './run.ts';
 import { formatFaultDuration } from './world.ts';
@@ -15,7 +15,9 @@ export function patchPlatform(patches: PatchSet): void {
   });
   // Skip fsync of SQLite's write-ahead log, because a simulated crash ends only a process, not its machine.
   patches.replace(fs.promises, 'open', (process, open) => {
-    return process.name === sqliteProcess ? async () => ({ async datasync() {}, async close() {} }) : open;
+    return process.name === sqliteProcessName
+      ? async () => ({ async datasync() {}, async close() {} })
+      : open;
   });
   const calls = createCalls({
     host: nodeHost({ faultsAllowed: false }),

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { virtualizeNode } from '../virtual-node/index.ts';
-import type { CallSource } from './calls/call.ts';
+import type { SimulatedCallSource } from './calls/call.ts';
 import { describeContractOperation } from './calls/contracts.ts';
 import { scriptedCallSource } from './calls/script.ts';
 import { WorkloadRecorder } from './calls/workload.ts';
@@ -9,28 +9,28 @@ import { unfinishedWorkName } from './explore/checks/check.ts';
 import { StateExplorer } from './explore/explorer.ts';
 import { exploreWithInvariant } from './explore/with-invariant.ts';
 import {
+  type AcceptedProblemPredicate,
   backgroundWorkInvariant,
   generatedWorkload,
-  type IsAcceptedProblem,
-  tolerantWorkload,
+  ignoreErrorsAfterFaults,
 } from './generated/scenario.ts';
 import { GeneratedCallSource } from './generated/source.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
-import { firstDifference } from './programs/difference.ts';
+import { describeFirstRunDifference } from './programs/difference.ts';
 import { SimulatedServers } from './programs/servers.ts';
 import type { SimulationPlan } from './programs.ts';
-import { findingSeverityOf, publishExploration } from './report/exploration.ts';
+import { findingSeverityOf, writeExplorationReports } from './report/exploration.ts';
 import { reportFailure, type SimulationFailure } from './report/failure.ts';
 import { type Exploration, findingId } from './report/finding.ts';
 import { type RolloutRecord, RolloutRunner } from './rollout/rollouts.ts';
-import { endsSimulation, SimulationRun } from './run.ts';
+import { isFatalSimulationError, SimulationRun } from './run.ts';
 import type { Scenario } from './scenario.ts';
 import { patchPlatform } from './seams.ts';
-import { MigratedFiles } from './seeds/migrated-files.ts';
+import { MigratedSqliteFileCache } from './seeds/migrated-files.ts';
 import { runScenarioOnce, type ScenarioRunResult } from './seeds/play.ts';
-import { reduceFaults } from './seeds/reduce.ts';
-import { type FaultKind, faultKinds, RunFaultsAndLog } from './world.ts';
+import { minimizeFailingFaults } from './seeds/reduce.ts';
+import { type FaultKind, faultKinds, SimulationRunContext } from './world.ts';
 
 /** What one passing seed adds to the summary. */
 export interface SeedResult {
@@ -81,8 +81,8 @@ export class Simulation {
   readonly #scenario: Scenario;
   readonly #settings: SimulationSettings;
   /** Undefined if the scenario has a workload. */
-  readonly #source: CallSource | undefined;
-  readonly #migrated = new MigratedFiles();
+  readonly #source: SimulatedCallSource | undefined;
+  readonly #migrated = new MigratedSqliteFileCache();
   readonly #servers: SimulatedServers;
   readonly #rollouts: RolloutRunner | undefined;
   #hasTestedSomething: boolean;
@@ -95,14 +95,14 @@ export class Simulation {
     this.#settings = settings;
     this.#hasTestedSomething = given.allowOnlyErrors === true;
 
-    const isKnown: IsAcceptedProblem = (check, subject) =>
+    const isKnown: AcceptedProblemPredicate = (check, subject) =>
       findingId(check, check === 'background' ? unfinishedWorkName(subject) : subject) in
       (given.accept ?? {});
     let { workload } = given;
     if (workload === undefined) {
       this.#source = sourceOf(plan, given);
       workload = generatedWorkload(this.#source, isKnown);
-    } else if (given.invariant === undefined) workload = tolerantWorkload(workload);
+    } else if (given.invariant === undefined) workload = ignoreErrorsAfterFaults(workload);
     this.#scenario = { ...given, workload, invariant: given.invariant ?? backgroundWorkInvariant(isKnown) };
     this.#rollouts =
       plan.successors && new RolloutRunner(plan.successors, this.#scenario, this.#source !== undefined);
@@ -111,7 +111,7 @@ export class Simulation {
   /** Starts the services once. That loads their modules, and creates their tables. */
   async open(): Promise<void> {
     await this.#servers.open(this.#settings.postgres);
-    const world = new RunFaultsAndLog(0, []);
+    const world = new SimulationRunContext(0, []);
     // The clock is set back, so that leases from this start have expired when a seed begins.
     world.universe.epochMs -= 60_000;
     let isStarted = false;
@@ -137,7 +137,7 @@ export class Simulation {
       );
     }
     await this.#servers.snapshot();
-    await this.#rollouts?.calibrate(this.#newRun(new RunFaultsAndLog(0, [])), { isPatient: false });
+    await this.#rollouts?.calibrate(this.#newRun(new SimulationRunContext(0, [])), { isPatient: false });
   }
 
   async close(): Promise<void> {
@@ -153,8 +153,8 @@ export class Simulation {
     const source = invariant ? undefined : (this.#source ?? (await this.#record(seed)));
     const judging = { accept, toleratesServerErrors: source?.toleratesServerErrors === true };
     const options = { seed, faults, ignore, until: replay, isOutOfTime };
-    const playOnce = (prepare: (world: RunFaultsAndLog) => void): Promise<ScenarioRunResult> => {
-      const run = this.#newRun(new RunFaultsAndLog(seed, []));
+    const playOnce = (prepare: (world: SimulationRunContext) => void): Promise<ScenarioRunResult> => {
+      const run = this.#newRun(new SimulationRunContext(seed, []));
       return runScenarioOnce(run, this.#scenario, { isPatient: false, prepare: () => prepare(run.world) });
     };
     const explorer =
@@ -168,7 +168,7 @@ export class Simulation {
     const explored = await (explorer?.explore() ?? exploreWithInvariant(playOnce, options));
 
     const noted = { ...explored, notes: [...explored.notes, ...this.#servers.refusals.values()] };
-    return publishExploration(noted, {
+    return writeExplorationReports(noted, {
       ...judging,
       only: replay,
       allowOnlyErrors: this.#given.allowOnlyErrors === true || source === undefined,
@@ -202,21 +202,21 @@ export class Simulation {
   }
 
   /** Runs a program's first seed twice, to detect a dependency on something that is not simulated. */
-  async #checkRepetition(world: RunFaultsAndLog): Promise<string | undefined> {
+  async #checkRepetition(world: SimulationRunContext): Promise<string | undefined> {
     if (this.#hasCheckedRepetition || !this.#plan.programs.some(({ standalone }) => standalone))
       return undefined;
     this.#hasCheckedRepetition = true;
     const { run } = await this.#play(world.universe.seed);
-    return firstDifference(world, run.world, this.#source?.redact);
+    return describeFirstRunDifference(world, run.world, this.#source?.redact);
   }
 
-  #newRun(world: RunFaultsAndLog, migrates = false): SimulationRun {
+  #newRun(world: SimulationRunContext, migrates = false): SimulationRun {
     if (!migrates) this.#migrated.restore();
     return new SimulationRun(world, this.#plan, this.#servers);
   }
 
   async #startForExploration(seed: number): Promise<SimulationRun> {
-    const run = this.#newRun(new RunFaultsAndLog(seed, []));
+    const run = this.#newRun(new SimulationRunContext(seed, []));
     run.controlBackgroundWork();
     try {
       await run.start(this.#given);
@@ -229,22 +229,22 @@ export class Simulation {
   }
 
   /** Runs the workload without faults, and returns its calls. */
-  async #record(seed: number): Promise<CallSource> {
+  async #record(seed: number): Promise<SimulatedCallSource> {
     const run = await this.#startForExploration(seed);
-    const record = async (): Promise<CallSource> => {
+    const record = async (): Promise<SimulatedCallSource> => {
       const calls = await new WorkloadRecorder(run).record(this.#scenario.workload);
       return scriptedCallSource(calls, { given: run.simulated.given, tables: await run.snapshot() });
     };
     try {
       return await run.inClient('The workload', record).finally(() => run.close());
     } catch (error) {
-      throw endsSimulation(error) ? error : this.#report(seed, { run, failure: { error } });
+      throw isFatalSimulationError(error) ? error : this.#report(seed, { run, failure: { error } });
     }
   }
 
   #play(seed: number, only?: readonly string[]): Promise<ScenarioRunResult> {
     const isThorough = seed % limits.thoroughSeedPeriod === 1;
-    const world = new RunFaultsAndLog(seed, this.#given.faults ?? faultKinds, only && new Set(only));
+    const world = new SimulationRunContext(seed, this.#given.faults ?? faultKinds, only && new Set(only));
     world.needsSites = only !== undefined;
     const run = this.#newRun(world, isThorough);
     const prepare = (): unknown => this.#source && run.findAuthenticators();
@@ -272,12 +272,13 @@ export class Simulation {
   async #explain(seed: number, full: ScenarioRunResult): Promise<SimulationFailure> {
     const again = await this.#play(seed);
     if (again.failure === undefined) {
-      const difference = firstDifference(full.run.world, again.run.world, this.#source?.redact) ?? '';
+      const difference =
+        describeFirstRunDifference(full.run.world, again.run.world, this.#source?.redact) ?? '';
       const why =
         'It did not repeat. Some state probably outlives a run, such as a variable of a shared module.';
       return this.#report(seed, full, `${why} ${difference}`.trim());
     }
-    return this.#report(seed, await reduceFaults(full, (keys) => this.#play(seed, keys)));
+    return this.#report(seed, await minimizeFailingFaults(full, (keys) => this.#play(seed, keys)));
   }
 
   #report(seed: number, played: ScenarioRunResult, advice = this.#replay(seed)): SimulationFailure {
@@ -294,7 +295,7 @@ export class Simulation {
   }
 }
 
-function sourceOf({ apis, calls = [] }: SimulationPlan, { users }: Partial<Scenario>): CallSource {
+function sourceOf({ apis, calls = [] }: SimulationPlan, { users }: Partial<Scenario>): SimulatedCallSource {
   if ('propose' in calls) return calls;
 
   const operations = [

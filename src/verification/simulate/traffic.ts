@@ -1,25 +1,25 @@
-import type { DecideDelivery, DeliveryDecision, VirtualEndpoint } from '../virtual-node/index.ts';
+import type { DeliveryDecision, PacketDeliveryPolicy, VirtualEndpoint } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
-import { Conversation, type LoggedNetworkMessage } from './messages.ts';
-import { formatFaultDuration, type RunFaultsAndLog, type RunLogEvent } from './world.ts';
+import { ConnectionMessageParser, type LoggedNetworkMessage } from './messages.ts';
+import { formatFaultDuration, type RunLogEvent, type SimulationRunContext } from './world.ts';
 
 /** The traffic of these processes is not shown and gets no faults. */
 export const infrastructureProcesses = { registry: 'registry', 'data servers': 'data servers' } as const;
 
 /** Injects faults into the messages between processes, and records the messages in the event log. */
 export class TrafficFaultInjector {
-  readonly #world: RunFaultsAndLog;
-  readonly #conversations = new WeakMap<VirtualEndpoint, Conversation>();
+  readonly #world: SimulationRunContext;
+  readonly #conversations = new WeakMap<VirtualEndpoint, ConnectionMessageParser>();
   readonly #lastReported = new WeakMap<VirtualEndpoint, RunLogEvent>();
   /** When the partition of each pair of processes ends. */
   readonly #partitions = new Map<string, number>();
   #conversationCount = 0;
 
-  constructor(world: RunFaultsAndLog) {
+  constructor(world: SimulationRunContext) {
     this.#world = world;
   }
 
-  readonly carry: DecideDelivery = (from, bytes) => {
+  readonly carry: PacketDeliveryPolicy = (from, bytes) => {
     const world = this.#world;
     const sender = from.process;
     const receiver = from.peer.process;
@@ -44,7 +44,8 @@ export class TrafficFaultInjector {
   /** Returns the first message in these bytes that is eligible for a fault. */
   #read(from: VirtualEndpoint, bytes: Buffer): LoggedNetworkMessage | undefined {
     const client = from.isClient ? from : from.peer;
-    const conversation = this.#conversations.get(client) ?? new Conversation(this.#conversationCount++);
+    const conversation =
+      this.#conversations.get(client) ?? new ConnectionMessageParser(this.#conversationCount++);
     this.#conversations.set(client, conversation);
     const messages = conversation.read(bytes, from.isClient).filter(({ isBackground }) => !isBackground);
     this.#world.trace(conversation.isRepeatable(bytes) ? bytes : from.process.name);

@@ -43,7 +43,7 @@ export interface RunLogEvent {
 }
 
 /** The injected faults and the event log (`story`) of one run. */
-export class RunFaultsAndLog {
+export class SimulationRunContext {
   readonly universe: VirtualCluster;
   readonly scheduler: VirtualTimeScheduler;
   readonly story: RunLogEvent[] = [];
@@ -179,7 +179,7 @@ export class RunFaultsAndLog {
   }
 
   /** Returns and clears the failure that the explorer has chosen for the point just reached. */
-  takeForcedFailure(): RunFaultsAndLog['forcedFailure'] {
+  takeForcedFailure(): SimulationRunContext['forcedFailure'] {
     const failure = this.forcedFailure;
     this.forcedFailure = undefined;
     return failure;

@@ -1,12 +1,12 @@
 import type { Clock, Disk, Faults, Host, Network, Random } from '../../foundation/host/index.ts';
 import { assert, Prng } from '../../foundation/std/index.ts';
 import { MachineClock } from './clock.ts';
-import { type DiskImage, DiskMedium } from './disk/medium.ts';
+import { type DiskImage, SimulatedFileSystem } from './disk/medium.ts';
 import type { PacketEndpoint } from './packets.ts';
-import { type ReceiveMessage, SimulatedProcess } from './process.ts';
+import { type HostMessageHandler, SimulatedProcess } from './process.ts';
 import type { ClockProfile } from './profile.ts';
 import { type NetworkNode, TcpStack } from './stream/stack.ts';
-import { EventOwner } from './timeline.ts';
+import { ScheduledEventOwner } from './timeline.ts';
 import { deriveSeed } from './trace.ts';
 import type { SimulationState } from './world.ts';
 
@@ -37,11 +37,11 @@ export class SimulatedHost implements Host, NetworkNode {
   readonly stack: TcpStack;
   readonly #world: SimulationState;
   readonly #prng: Prng;
-  readonly #medium = new DiskMedium();
+  readonly #medium = new SimulatedFileSystem();
   readonly #damages: DiskDamage[] = [];
   #recoveredUs = 0;
   readonly #machineClock: MachineClock;
-  #system = new EventOwner();
+  #system = new ScheduledEventOwner();
   #process: SimulatedProcess;
   #program: Program | undefined;
   #incarnations = 0;
@@ -140,7 +140,7 @@ export class SimulatedHost implements Host, NetworkNode {
     this.#recoveredUs = this.#world.timeline.nowUs;
 
     if (!this.powered) {
-      this.#system = new EventOwner();
+      this.#system = new ScheduledEventOwner();
       this.stack.powerOn(this.#system);
       this.#machineClock.reboot(this.#prng.below(1_000_000));
     }
@@ -224,7 +224,7 @@ export class SimulatedHost implements Host, NetworkNode {
   }
 
   /** Receives the datagrams sent to this host, for this incarnation. */
-  onMessage(receive: ReceiveMessage): void {
+  onMessage(receive: HostMessageHandler): void {
     this.#present.receiveMessage = receive;
   }
 

@@ -1,7 +1,7 @@
 import type { Prng } from '../../foundation/std/index.ts';
 import type { LinkTable } from './links.ts';
 import type { NetworkProfile } from './profile.ts';
-import type { EventOwner, VirtualTimeline } from './timeline.ts';
+import type { ScheduledEventOwner, VirtualTimeline } from './timeline.ts';
 import type { TraceRecorder } from './trace.ts';
 
 /** A host as the sender or receiver of packets. */
@@ -22,14 +22,14 @@ const loopbackUs = 20;
 export class PacketNetwork {
   profile: NetworkProfile;
   readonly #timeline: VirtualTimeline;
-  readonly #world: EventOwner;
+  readonly #world: ScheduledEventOwner;
   readonly #prng: Prng;
   readonly #links: LinkTable;
   readonly #recorder: TraceRecorder;
 
   constructor(options: {
     readonly timeline: VirtualTimeline;
-    readonly world: EventOwner;
+    readonly world: ScheduledEventOwner;
     readonly prng: Prng;
     readonly links: LinkTable;
     readonly recorder: TraceRecorder;

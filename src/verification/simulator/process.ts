@@ -8,27 +8,27 @@ import {
 } from '../../foundation/host/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { type MachineClock, SimulatedClock } from './clock.ts';
-import { DiskOperations } from './disk/actions.ts';
+import { DiskOperationSimulator } from './disk/actions.ts';
 import { SimulatedDisk } from './disk/disk.ts';
-import type { DiskMedium } from './disk/medium.ts';
+import type { SimulatedFileSystem } from './disk/medium.ts';
 import { SimulatedNetwork } from './stream/network.ts';
 import type { TcpStack } from './stream/stack.ts';
-import { EventOwner } from './timeline.ts';
+import { ScheduledEventOwner } from './timeline.ts';
 import type { ProcessContext, SimulationState } from './world.ts';
 
 /** A message from another host, as it was sent: the receiver must not change it. */
-export type ReceiveMessage = (message: unknown, from: string) => void;
+export type HostMessageHandler = (message: unknown, from: string) => void;
 
 /** One incarnation of a process on a simulated machine. When it ends, all its resources become inert. */
 export class SimulatedProcess implements Host {
   readonly isSimulated = true;
-  readonly life = new EventOwner();
+  readonly life = new ScheduledEventOwner();
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Network;
   readonly disk: Disk;
   readonly faults = new Faults({ allowed: true });
-  receiveMessage: ReceiveMessage | undefined;
+  receiveMessage: HostMessageHandler | undefined;
   readonly #world: SimulationState;
 
   constructor(options: {
@@ -37,8 +37,8 @@ export class SimulatedProcess implements Host {
     readonly randomSeed: number;
     readonly machineClock: MachineClock;
     readonly stack: TcpStack;
-    readonly medium: DiskMedium;
-    readonly system: EventOwner;
+    readonly medium: SimulatedFileSystem;
+    readonly system: ScheduledEventOwner;
   }) {
     const { world, host, stack, medium, system } = options;
     const { life, faults } = this;
@@ -47,7 +47,7 @@ export class SimulatedProcess implements Host {
     this.clock = new SimulatedClock(context, options.machineClock);
     this.random = new Prng(options.randomSeed);
     this.network = new SimulatedNetwork(context, stack);
-    this.disk = new SimulatedDisk(new DiskOperations(context, medium, system));
+    this.disk = new SimulatedDisk(new DiskOperationSimulator(context, medium, system));
   }
 
   /** Runs a callback as its own event: now or, if the process is paused, when it resumes. */

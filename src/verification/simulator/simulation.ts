@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 import { LinkTable, type Partition } from './links.ts';
 import { PacketNetwork } from './packets.ts';
 import { calm, type FaultProfile } from './profile.ts';
-import { EventOwner, VirtualTimeline } from './timeline.ts';
+import { ScheduledEventOwner, VirtualTimeline } from './timeline.ts';
 import { deriveSeed, ExecutionTrace, type TraceRecorder } from './trace.ts';
 import type { SimulationState } from './world.ts';
 
@@ -31,7 +31,7 @@ export class Simulation {
   /** Randomness for the scenario's own choices, such as what clients do and when. */
   readonly prng: Prng;
   readonly #timeline = new VirtualTimeline();
-  readonly #lifetime = new EventOwner();
+  readonly #lifetime = new ScheduledEventOwner();
   readonly #trace: ExecutionTrace;
   readonly #links = new LinkTable();
   readonly #packets: PacketNetwork;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../foundation/std/index.ts';
-import { EventOwner, VirtualTimeline } from './timeline.ts';
+import { ScheduledEventOwner, VirtualTimeline } from './timeline.ts';
 
 function runAll(timeline: VirtualTimeline): void {
   while (timeline.step(Number.POSITIVE_INFINITY));
@@ -9,7 +9,7 @@ function runAll(timeline: VirtualTimeline): void {
 describe('Timeline', () => {
   it('runs events in order of time, then of creation', () => {
     const timeline = new VirtualTimeline();
-    const life = new EventOwner();
+    const life = new ScheduledEventOwner();
     const prng = new Prng(3);
     const made: { readonly timeUs: number; readonly index: number }[] = [];
     const ran: { readonly timeUs: number; readonly index: number }[] = [];
@@ -27,7 +27,7 @@ describe('Timeline', () => {
 
   it('runs an event scheduled for now after those already due at this time', () => {
     const timeline = new VirtualTimeline();
-    const life = new EventOwner();
+    const life = new ScheduledEventOwner();
     const ran: string[] = [];
     timeline.at(life, 5, () => {
       ran.push('first');
@@ -41,7 +41,7 @@ describe('Timeline', () => {
 
   it('advances time only to the limit when no event is due by then', () => {
     const timeline = new VirtualTimeline();
-    const life = new EventOwner();
+    const life = new ScheduledEventOwner();
     let ran = 0;
     timeline.at(life, 10, () => ran++);
     expect(timeline.step(9)).toBe(false);
@@ -53,7 +53,7 @@ describe('Timeline', () => {
 
   it('neither runs a cancelled event nor advances time to it', () => {
     const timeline = new VirtualTimeline();
-    const life = new EventOwner();
+    const life = new ScheduledEventOwner();
     const event = timeline.at(life, 10, () => expect.unreachable());
     event.cancel();
     event.cancel();
@@ -63,7 +63,7 @@ describe('Timeline', () => {
 
   it('runs only the live events among tens of thousands of cancelled ones', () => {
     const timeline = new VirtualTimeline();
-    const life = new EventOwner();
+    const life = new ScheduledEventOwner();
     let ran = 0;
     for (let index = 0; index < 50_000; index++) {
       const event = timeline.at(life, 1 + (index % 100), () => ran++);
@@ -75,8 +75,8 @@ describe('Timeline', () => {
 
   it('drops the events of a lifetime that has ended', () => {
     const timeline = new VirtualTimeline();
-    const ends = new EventOwner();
-    const goesOn = new EventOwner();
+    const ends = new ScheduledEventOwner();
+    const goesOn = new ScheduledEventOwner();
     const ran: string[] = [];
     timeline.at(ends, 1, () => {
       ran.push('last');
@@ -91,8 +91,8 @@ describe('Timeline', () => {
 
   it('holds the events of a paused lifetime, and runs them in order on resume', () => {
     const timeline = new VirtualTimeline();
-    const sleeper = new EventOwner();
-    const world = new EventOwner();
+    const sleeper = new ScheduledEventOwner();
+    const world = new ScheduledEventOwner();
     const ran: string[] = [];
     sleeper.pause();
     for (const name of ['a', 'b', 'c']) {
@@ -108,7 +108,7 @@ describe('Timeline', () => {
 
   it('throws when a program spins without letting time pass', () => {
     const timeline = new VirtualTimeline();
-    const life = new EventOwner();
+    const life = new ScheduledEventOwner();
     const spin = (): void => {
       timeline.at(life, 0, spin);
     };

@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
  * The owner of events: a process, a machine or the simulation itself. Its events never run after it has
  * ended, and wait in order while it is paused.
  */
-export class EventOwner {
+export class ScheduledEventOwner {
   #alive = true;
   #paused = false;
   #held: ScheduledEvent[] = [];
@@ -44,11 +44,17 @@ export class EventOwner {
 export class ScheduledEvent {
   timeUs: number;
   readonly sequence: number;
-  readonly life: EventOwner;
+  readonly life: ScheduledEventOwner;
   readonly #onCancel: () => void;
   #run: (() => void) | undefined;
 
-  constructor(timeUs: number, sequence: number, life: EventOwner, run: () => void, onCancel: () => void) {
+  constructor(
+    timeUs: number,
+    sequence: number,
+    life: ScheduledEventOwner,
+    run: () => void,
+    onCancel: () => void,
+  ) {
     this.timeUs = timeUs;
     this.sequence = sequence;
     this.life = life;
@@ -92,14 +98,14 @@ export class VirtualTimeline {
     return this.#nowUs;
   }
 
-  at(life: EventOwner, delayUs: number, run: () => void): ScheduledEvent {
+  at(life: ScheduledEventOwner, delayUs: number, run: () => void): ScheduledEvent {
     const event = new ScheduledEvent(this.#nowUs + delayUs, this.#sequence++, life, run, this.#onCancel);
     if (delayUs <= 0) this.#now.push(event);
     else this.#queue.push(event);
     return event;
   }
 
-  resume(life: EventOwner): void {
+  resume(life: ScheduledEventOwner): void {
     for (const event of life.resume()) {
       event.timeUs = this.#nowUs;
       this.#now.push(event);

@@ -3,8 +3,8 @@ import type { Prng } from '../../foundation/std/index.ts';
 import type { PacketEndpoint } from './packets.ts';
 import type { DiskProfile } from './profile.ts';
 import type { NetworkFabric } from './stream/stack.ts';
-import type { PostEvent } from './stream/wire.ts';
-import type { EventOwner, VirtualTimeline } from './timeline.ts';
+import type { ScheduleProcessCallback } from './stream/wire.ts';
+import type { ScheduledEventOwner, VirtualTimeline } from './timeline.ts';
 import type { TraceRecorder } from './trace.ts';
 
 /** A host as the destination of messages. */
@@ -28,7 +28,7 @@ export interface SimulationState {
 export interface ProcessContext {
   readonly world: SimulationState;
   readonly host: string;
-  readonly life: EventOwner;
-  readonly post: PostEvent;
+  readonly life: ScheduledEventOwner;
+  readonly post: ScheduleProcessCallback;
   readonly faults: Faults;
 }

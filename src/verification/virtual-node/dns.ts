@@ -4,7 +4,7 @@ import type { PatchSet } from './patch.ts';
 const loopback = '127.0.0.1';
 
 /** The DNS queries that the simulation answers. Nodemailer makes them before it connects. */
-export const addressQueries: readonly string[] = ['resolve4', 'resolve6'];
+export const simulatedDnsMethods: readonly string[] = ['resolve4', 'resolve6'];
 
 /** Resolves every host name to the loopback address. */
 export function virtualizeDns(patches: PatchSet): void {
@@ -15,7 +15,7 @@ export function virtualizeDns(patches: PatchSet): void {
     queueMicrotask(() => (rest[0]?.all ? callback(null, [found]) : callback(null, loopback, 4)));
   });
 
-  for (const query of addressQueries) {
+  for (const query of simulatedDnsMethods) {
     const answer = async (host: string, options?: { ttl?: boolean }): Promise<unknown[]> => {
       if (query === 'resolve4') return [options?.ttl ? { address: loopback, ttl: 60 } : loopback];
       throw Object.assign(new Error(`queryAaaa ENODATA ${host}`), { code: dns.NODATA, hostname: host });

@@ -3,7 +3,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { VirtualProcess } from './process.ts';
 
 /** The URL of Holdfast's `src` or `dist` folder. */
-export const platformUrl = new URL('../../', import.meta.url).href;
+export const holdfastSourceFolderUrl = new URL('../../', import.meta.url).href;
 
 const socket = ['used the real network', 'use TCP, with a stand-in in `externals`'] as const;
 const file = ['used the real file system', 'keep data in the database'] as const;
@@ -13,7 +13,7 @@ const program = ['started a process', 'replace it with a service or a stand-in i
  * For each type of async resource that would leave the simulation: a description of what happened, and what
  * to do instead.
  */
-export const escapeAdviceByResource: Readonly<Record<string, readonly [string, string]>> = {
+export const sandboxEscapeAdviceByResource: Readonly<Record<string, readonly [string, string]>> = {
   TCPWRAP: socket,
   TCPSERVERWRAP: socket,
   UDPWRAP: socket,
@@ -57,6 +57,8 @@ function callerPlace(): string | undefined {
       ([, source = '', position]) =>
         (source.startsWith('file:') ? fileURLToPath(source) : source) + position,
     )
-    .filter((place) => !place.startsWith(fileURLToPath(platformUrl)) || place.includes('.test.ts:'));
+    .filter(
+      (place) => !place.startsWith(fileURLToPath(holdfastSourceFolderUrl)) || place.includes('.test.ts:'),
+    );
   return places.find((place) => !/[\\/]node_modules[\\/]/.test(place)) ?? places[0];
 }

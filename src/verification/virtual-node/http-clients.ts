@@ -21,7 +21,7 @@ function ownOf(process: VirtualProcess): Own {
 }
 
 /** If the module is a copy of undici, returns one whose global dispatcher is that of the calling process. */
-export function withOwnDispatcher(
+export function withPerProcessUndiciDispatcher(
   module: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
   if (typeof module.setGlobalDispatcher !== 'function') return module;
@@ -64,7 +64,7 @@ export function patchHttpClients(patches: PatchSet): void {
   patches.replace(globalThis, 'fetch', (process, fetch) => async (input, init) => {
     const url = URL.parse(input instanceof Request ? input.url : String(input));
     if (url?.protocol.startsWith('http') && init?.dispatcher === undefined)
-      requireKnownAddress(process, addressOf(url));
+      requireKnownAddress(process, hostAndPortOfUrl(url));
     return fetch(input, init);
   });
 
@@ -86,7 +86,7 @@ export function patchHttpClients(patches: PatchSet): void {
   patches.onUndo(() => unsubscribe('http.server.request.start', onRequest));
 }
 
-export function addressOf({ hostname, port, protocol }: URL): { host: string; port: number } {
+export function hostAndPortOfUrl({ hostname, port, protocol }: URL): { host: string; port: number } {
   return {
     host: hostname.replace(/^\[|\]$/g, ''),
     port: Number(port || (protocol === 'https:' ? 443 : 80)),

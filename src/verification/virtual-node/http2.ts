@@ -1,6 +1,7 @@
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
-export const startsHttp2 = (bytes: Buffer): boolean => bytes.subarray(0, preface.length).equals(preface);
+export const startsWithHttp2Preface = (bytes: Buffer): boolean =>
+  bytes.subarray(0, preface.length).equals(preface);
 
 /**
  * Splits the output of an HTTP/2 session into frames (RFC 9113, 4.1). A connection preface stays attached to
@@ -9,7 +10,7 @@ export const startsHttp2 = (bytes: Buffer): boolean => bytes.subarray(0, preface
 export function http2Frames(bytes: Buffer): Buffer[] {
   const frames: Buffer[] = [];
   for (let start = 0; start < bytes.length; ) {
-    const header = start === 0 && startsHttp2(bytes) ? preface.length : start;
+    const header = start === 0 && startsWithHttp2Preface(bytes) ? preface.length : start;
     const end = header + 9 <= bytes.length ? header + 9 + bytes.readUIntBE(header, 3) : bytes.length;
     frames.push(bytes.subarray(start, end));
     start = end;

@@ -3,16 +3,16 @@
  * seeded `VirtualCluster`. Code outside one is not affected.
  */
 export { SimulationEscapeError, throwSimulationEscape } from './escapes.ts';
-export { addressOf } from './http-clients.ts';
-export { http2Frames, startsHttp2 } from './http2.ts';
+export { hostAndPortOfUrl } from './http-clients.ts';
+export { http2Frames, startsWithHttp2Preface } from './http2.ts';
 export { virtualizeNode } from './install.ts';
 export { virtualEpochMs } from './limits.ts';
 export { readExports } from './modules/exports.ts';
 export { ThreadModuleLoader } from './modules/modules.ts';
 export type {
   Address,
-  DecideDelivery,
   DeliveryDecision,
+  PacketDeliveryPolicy,
   VirtualEndpoint,
   VirtualListener,
 } from './network.ts';

@@ -2,7 +2,7 @@ import { createHook, type HookCallbacks } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { syncBuiltinESMExports } from 'node:module';
 import { patchClocks } from './clock.ts';
-import { escapeAdviceByResource, SimulationEscapeError } from './escapes.ts';
+import { SimulationEscapeError, sandboxEscapeAdviceByResource } from './escapes.ts';
 import { patchDirectoryListings } from './files/listings.ts';
 import { patchProgramFiles } from './files/program-files.ts';
 import { patchHttpClients } from './http-clients.ts';
@@ -10,12 +10,12 @@ import { patchCryptoKeys } from './keys.ts';
 import { limits } from './limits.ts';
 import { PatchSet } from './patch.ts';
 import { currentProcess, currentThread, runInThread } from './process.ts';
-import { patchMachine, patchProcess } from './process-object.ts';
+import { patchProcess, patchProcessCwdAndStats } from './process-object.ts';
 import { patchRandom } from './random.ts';
 import { patchSockets } from './sockets.ts';
-import { adoptCryptoJob, adoptZlib, patchFiles, patchWebAssembly } from './thread-pool.ts';
+import { patchFiles, patchWebAssembly, virtualizeCryptoJob, virtualizeZlibStream } from './thread-pool.ts';
 import { patchWorkers } from './threads.ts';
-import { adoptImmediate, adoptTimeout, patchTimers } from './timers.ts';
+import { patchTimers, virtualizeImmediate, virtualizeTimeout } from './timers.ts';
 
 const patches = new PatchSet();
 let users = 0;
@@ -37,7 +37,7 @@ export function virtualizeNode(extend?: (patches: PatchSet) => void): Disposable
     ];
     for (const patch of [
       ...all,
-      patchMachine,
+      patchProcessCwdAndStats,
       patchProgramFiles,
       patchDirectoryListings,
       patchHttpClients,
@@ -71,23 +71,23 @@ function watchResources(patches: PatchSet): void {
     if (type === 'TickObject' || type === 'Immediate') process.findSite();
 
     if (type === 'TickObject') scheduler.hasTicks = true;
-    else if (type === 'Timeout') adoptTimeout(resource, thread);
-    else if (type === 'Immediate' && !process.universe.isOver) adoptImmediate(resource, thread);
+    else if (type === 'Timeout') virtualizeTimeout(resource, thread);
+    else if (type === 'Immediate' && !process.universe.isOver) virtualizeImmediate(resource, thread);
     // Immediates are dropped once the simulation has closed, because a chain of them would outlive it and
     // reach the real network.
     else if (type === 'Immediate' && process.universe.isClosed)
       Object.assign(resource, { _onImmediate() {} });
-    else if (type === 'ZLIB') adoptZlib(resource, process);
+    else if (type === 'ZLIB') virtualizeZlibStream(resource, process);
     else if (type === 'MESSAGEPORT')
       process.universe.cleanUps.push(() => (resource as MessagePort).close());
     else if (type === 'HTTP2SESSION') process.usesHttp2 = true;
-    else if (type.endsWith('REQUEST') && 'run' in resource) adoptCryptoJob(resource, process);
+    else if (type.endsWith('REQUEST') && 'run' in resource) virtualizeCryptoJob(resource, process);
     else if (
-      escapeAdviceByResource[type] !== undefined &&
+      sandboxEscapeAdviceByResource[type] !== undefined &&
       process.isAlive &&
       !(importCount > 0 && type.startsWith('FS'))
     ) {
-      scheduler.fail(new SimulationEscapeError(...escapeAdviceByResource[type]));
+      scheduler.fail(new SimulationEscapeError(...sandboxEscapeAdviceByResource[type]));
     }
   };
   const hook = createHook({ init, trackPromises: false } as HookCallbacks).enable();

@@ -1,4 +1,4 @@
-import { http2Frames, startsHttp2 } from './http2.ts';
+import { http2Frames, startsWithHttp2Preface } from './http2.ts';
 import { limits } from './limits.ts';
 import type { VirtualProcess } from './process.ts';
 import type { VirtualTimeScheduler } from './scheduler.ts';
@@ -11,7 +11,7 @@ export type DeliveryDecision =
   | { readonly resetMs: number };
 
 /** Decides the latency and faults of a transmission. `bytes` is undefined for a handshake or a close. */
-export type DecideDelivery = (from: VirtualEndpoint, bytes: Buffer | undefined) => DeliveryDecision;
+export type PacketDeliveryPolicy = (from: VirtualEndpoint, bytes: Buffer | undefined) => DeliveryDecision;
 
 export interface EndpointReceiver {
   /** Returns false to stop reading until `resume` is called. */
@@ -40,7 +40,7 @@ const keyOf = ({ host, port }: Address): string => `${isLoopback(host) ? '' : ho
  */
 export class VirtualNetwork {
   readonly scheduler: VirtualTimeScheduler;
-  readonly carry: DecideDelivery;
+  readonly carry: PacketDeliveryPolicy;
   /**
    * The listeners by address. An address that maps to undefined refuses connections, and a missing one is
    * outside the simulation.
@@ -53,7 +53,7 @@ export class VirtualNetwork {
   onRefusal: ((host: string, text: string) => void) | undefined;
   #freePort: number = limits.firstFreePort;
 
-  constructor(scheduler: VirtualTimeScheduler, carry: DecideDelivery) {
+  constructor(scheduler: VirtualTimeScheduler, carry: PacketDeliveryPolicy) {
     this.scheduler = scheduler;
     this.carry = carry;
   }
@@ -226,7 +226,7 @@ export class VirtualEndpoint {
     if (this.#written.length === 0) return;
     const bytes = Buffer.concat(this.#written);
     this.#written = [];
-    if (startsHttp2(bytes)) [this.#isHttp2, this.peer.#isHttp2] = [true, true];
+    if (startsWithHttp2Preface(bytes)) [this.#isHttp2, this.peer.#isHttp2] = [true, true];
     this.signal(() => this.peer.#arrive(bytes), bytes);
   }
 

@@ -6,8 +6,8 @@ import os from 'node:os';
 import { resolve } from 'node:path';
 import perfHooks from 'node:perf_hooks';
 import { parseEnv } from 'node:util';
-import { addressQueries } from './dns.ts';
-import { escapeAdviceByResource, throwSimulationEscape } from './escapes.ts';
+import { simulatedDnsMethods } from './dns.ts';
+import { sandboxEscapeAdviceByResource, throwSimulationEscape } from './escapes.ts';
 import type { AnyFunction, PatchSet } from './patch.ts';
 import { currentThread, runInThread, type VirtualThread } from './process.ts';
 
@@ -114,7 +114,7 @@ function patchEventLoopReadings(patches: PatchSet): void {
 }
 
 /** Gives a program its own working folder and warnings, and readings that are the same in every run. */
-export function patchMachine(patches: PatchSet): void {
+export function patchProcessCwdAndStats(patches: PatchSet): void {
   patches.replace(
     process,
     'cwd',
@@ -152,15 +152,15 @@ export function patchMachine(patches: PatchSet): void {
 /** Blocks calls that would leave the simulation. An async hook detects them too, but cannot prevent them. */
 function refuseAccess(patches: PatchSet): void {
   const queries = Object.getOwnPropertyNames(dns.Resolver.prototype).filter(
-    (name) => name.startsWith('re') && !addressQueries.includes(name),
+    (name) => name.startsWith('re') && !simulatedDnsMethods.includes(name),
   );
   const refused = [
-    [childProcess.ChildProcess.prototype, ['spawn'], escapeAdviceByResource.PROCESSWRAP],
-    [childProcess, ['spawnSync', 'execSync', 'execFileSync'], escapeAdviceByResource.PROCESSWRAP],
-    [dgram.Socket.prototype, ['bind', 'connect', 'send'], escapeAdviceByResource.UDPWRAP],
+    [childProcess.ChildProcess.prototype, ['spawn'], sandboxEscapeAdviceByResource.PROCESSWRAP],
+    [childProcess, ['spawnSync', 'execSync', 'execFileSync'], sandboxEscapeAdviceByResource.PROCESSWRAP],
+    [dgram.Socket.prototype, ['bind', 'connect', 'send'], sandboxEscapeAdviceByResource.UDPWRAP],
     ...[dns, dns.promises].flatMap((each) => [
-      [each, ['lookupService', ...queries], escapeAdviceByResource.QUERYWRAP] as const,
-      [each.Resolver.prototype, queries, escapeAdviceByResource.QUERYWRAP] as const,
+      [each, ['lookupService', ...queries], sandboxEscapeAdviceByResource.QUERYWRAP] as const,
+      [each.Resolver.prototype, queries, sandboxEscapeAdviceByResource.QUERYWRAP] as const,
     ]),
   ] as const;
   for (const [target, names, [what, instead] = ['', '']] of refused) {

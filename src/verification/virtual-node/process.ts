@@ -8,7 +8,7 @@ import type { VirtualCluster } from './universe.ts';
 export type Environment = Record<string, string | undefined>;
 
 /** The private files and ports of a program that does not use Holdfast, as a container would give it. */
-export interface IsolatedMachine {
+export interface ProgramSandbox {
   readonly mainFile: string;
   workingFolder: string;
   /** Whatever the program writes goes here. */
@@ -18,8 +18,8 @@ export interface IsolatedMachine {
 }
 
 export interface ProcessOptions {
-  readonly machine?: IsolatedMachine | undefined;
-  /** What `process.cwd()` returns if the process has no `IsolatedMachine`. The default is the real folder. */
+  readonly machine?: ProgramSandbox | undefined;
+  /** What `process.cwd()` returns if the process has no `ProgramSandbox`. The default is the real folder. */
   readonly workingFolder?: string | undefined;
   readonly name: string;
   readonly env: Environment;

@@ -10,7 +10,7 @@ interface CryptoJob {
 }
 
 /** A job returns its result, returns a promise (Web Crypto), or calls `ondone`. */
-export function adoptCryptoJob(resource: object, process: VirtualProcess): void {
+export function virtualizeCryptoJob(resource: object, process: VirtualProcess): void {
   const job = resource as CryptoJob;
   const { run } = job;
   job.run = (...args) => {
@@ -33,7 +33,7 @@ interface ZlibHandle {
 }
 
 /** Takes over a zlib stream. Each write is executed synchronously, in a later simulated event. */
-export function adoptZlib(resource: object, process: VirtualProcess): void {
+export function virtualizeZlibStream(resource: object, process: VirtualProcess): void {
   const handle = resource as ZlibHandle;
   const { init } = handle;
   handle.init = (...args) => {

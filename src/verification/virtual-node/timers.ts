@@ -53,7 +53,7 @@ export function patchTimers(patches: PatchSet): void {
   });
 }
 
-export function adoptTimeout(resource: object, thread: VirtualThread): void {
+export function virtualizeTimeout(resource: object, thread: VirtualThread): void {
   const timeout = resource as NodeTimeout;
   const { process } = thread;
   const { name } = timeout._onTimeout;
@@ -100,7 +100,7 @@ export function adoptTimeout(resource: object, thread: VirtualThread): void {
   });
 }
 
-export function adoptImmediate(resource: object, thread: VirtualThread): void {
+export function virtualizeImmediate(resource: object, thread: VirtualThread): void {
   const immediate = resource as NodeImmediate;
   const { process } = thread;
   const { scheduler } = process.universe;

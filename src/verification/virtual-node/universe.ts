@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { limits, virtualEpochMs } from './limits.ts';
-import { type DecideDelivery, VirtualNetwork } from './network.ts';
+import { type PacketDeliveryPolicy, VirtualNetwork } from './network.ts';
 import { type ProcessOptions, VirtualProcess } from './process.ts';
 import { VirtualTimeScheduler } from './scheduler.ts';
 
@@ -34,7 +34,7 @@ export class VirtualCluster {
   onTimeout: ((timeout: VirtualTimeout) => void) | undefined;
   readonly #processes: VirtualProcess[] = [];
 
-  constructor(seed: number, carry: DecideDelivery) {
+  constructor(seed: number, carry: PacketDeliveryPolicy) {
     this.seed = seed;
     this.network = new VirtualNetwork(this.scheduler, carry);
 

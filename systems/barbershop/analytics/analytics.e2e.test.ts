@@ -5,22 +5,22 @@ import { DuckDBInstance } from '@duckdb/node-api';
 import { parse } from 'csv-parse/sync';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { DemoClient } from '../demo/guest.ts';
-import { Barbershop } from '../testing/barbershop.ts';
-import { bookingShortcuts } from '../testing/booking.ts';
+import { BarbershopUnderTest } from '../testing/barbershop.ts';
+import { bookingRequestShortcuts } from '../testing/booking.ts';
 import { signUpAndSignIn } from '../testing/stage.ts';
 import { schema3FixtureUrl } from '../testing/upgrade-acceptance.ts';
-import { expectExactFigures, newAdmin, runWithKills } from './testing/crashes.ts';
-import { expectedFigures } from './testing/ledger.ts';
-import { Workload } from './testing/workload.ts';
+import { expectExactBarberMetrics, newAdmin, runWorkloadWithProcessKills } from './testing/crashes.ts';
+import { expectedBarberMetrics } from './testing/ledger.ts';
+import { AnalyticsTestWorkload } from './testing/workload.ts';
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 90_000 });
 
-let shop: Barbershop;
+let shop: BarbershopUnderTest;
 let admin: DemoClient;
-const { ask, newUser } = bookingShortcuts(() => ({ shop, isLab: false }));
+const { ask, newUser } = bookingRequestShortcuts(() => ({ shop, isLab: false }));
 
 beforeAll(async () => {
-  shop = await Barbershop.start({ ETL_INTERVAL_S: '0.5' }, (stopped) => {
+  shop = await BarbershopUnderTest.start({ ETL_INTERVAL_S: '0.5' }, (stopped) => {
     for (const service of ['authen', 'chat'] as const) {
       const { file } = stopped.databaseOf(service);
       mkdirSync(dirname(file), { recursive: true });
@@ -39,7 +39,7 @@ it('backfills data from an earlier release, even if it is erased before the firs
     appointments: [],
   };
   const [[chatId, , barberId]] = facts.chats;
-  const expected = expectedFigures(facts, barberId);
+  const expected = expectedBarberMetrics(facts, barberId);
   expect(expected.messages_received).toBeGreaterThan(0);
   await admin.send('POST', '/analytics/etl/run');
   expect(await admin.send('GET', `/analytics/barbers/${barberId}`)).toMatchObject(expected);
@@ -53,11 +53,11 @@ it('backfills data from an earlier release, even if it is erased before the firs
 });
 
 it("reports the workload's expected statistics after deletions, kills and a rebuild", async () => {
-  const workload = new Workload(`http://${shop.gateway}`, 1);
+  const workload = new AnalyticsTestWorkload(`http://${shop.gateway}`, 1);
   for (let count = 0; count < 3; count++) await workload.hire();
-  await runWithKills(shop, workload, 40, 20);
+  await runWorkloadWithProcessKills(shop, workload, 40, 20);
   await workload.dismiss();
-  await expectExactFigures(shop, admin, workload);
+  await expectExactBarberMetrics(shop, admin, workload);
 });
 
 it("shows a barber's statistics only to that barber and to admins", async () => {

@@ -39,7 +39,7 @@ export const etlCommand: SystemCommand = {
 
 const exportUsage = '--format parquet|csv [--out <folder>]';
 
-export const exportWarehouse: SystemCommand = {
+export const exportWarehouseCommand: SystemCommand = {
   name: 'export',
   summary: "write the warehouse's facts and dimensions to files, for another warehouse",
   usage: exportUsage,

@@ -2,10 +2,10 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { newPostgres } from 'holdfast/database/testing/postgres';
 import { expect, it, onTestFinished } from 'vitest';
-import { Barbershop } from '../testing/barbershop.ts';
-import { expectExactFigures, newAdmin, runWithKills } from './testing/crashes.ts';
-import { inventChats, seedChats } from './testing/seed.ts';
-import { Workload } from './testing/workload.ts';
+import { BarbershopUnderTest } from '../testing/barbershop.ts';
+import { expectExactBarberMetrics, newAdmin, runWorkloadWithProcessKills } from './testing/crashes.ts';
+import { generateSampleChats, seedChats } from './testing/seed.ts';
+import { AnalyticsTestWorkload } from './testing/workload.ts';
 
 /** The PostgreSQL case needs the server that `*.postgres.test.ts` use. SEED repeats a workload. */
 it.each(['SQLite', 'PostgreSQL'])(
@@ -14,10 +14,10 @@ it.each(['SQLite', 'PostgreSQL'])(
     const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
     const place = engine === 'PostgreSQL' ? await newPostgres() : undefined;
     onTestFinished(() => place?.remove());
-    const shop = await Barbershop.start({ ETL_INTERVAL_S: '0.1', ...place?.env });
+    const shop = await BarbershopUnderTest.start({ ETL_INTERVAL_S: '0.1', ...place?.env });
     onTestFinished(() => shop.stop(), 30_000);
     const admin = await newAdmin(shop, 'chief');
-    const workload = new Workload(`http://${shop.gateway}`, seed);
+    const workload = new AnalyticsTestWorkload(`http://${shop.gateway}`, seed);
     for (let count = 0; count < 4; count++) await workload.hire();
     for (let count = 0; count < 20; count++) await workload.step();
 
@@ -26,7 +26,7 @@ it.each(['SQLite', 'PostgreSQL'])(
     rmSync(join(shop.dataFolder, 'data/analytics-1'), { recursive: true });
     if (place === undefined) {
       const seeded = [
-        ...inventChats(
+        ...generateSampleChats(
           1_000,
           15_000,
           workload.barbers.map(({ id }) => id),
@@ -39,14 +39,14 @@ it.each(['SQLite', 'PostgreSQL'])(
       }
     }
     await shop.resume('analytics');
-    const kills = await runWithKills(shop, workload, 240, 15);
+    const kills = await runWorkloadWithProcessKills(shop, workload, 240, 15);
     await workload.dismiss();
     const { messages, appointments } = workload.facts;
     console.log(
       `SEED=${seed}: ${kills} kills, ${messages.length} messages, ${appointments.length} appointments`,
     );
     expect(kills).toBeGreaterThan(8);
-    await expectExactFigures(shop, admin, workload);
+    await expectExactBarberMetrics(shop, admin, workload);
   },
   900_000,
 );

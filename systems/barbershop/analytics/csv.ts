@@ -2,10 +2,10 @@
  * Matches the start of a cell that a spreadsheet would evaluate as a formula. A leading apostrophe prevents
  * that.
  */
-export const formulaStart = /^(\s*[=+\-@]|[\t\r\n])/;
+export const csvFormulaStartPattern = /^(\s*[=+\-@]|[\t\r\n])/;
 
 /** Makes the response a file of RFC 4180, with a header line. Null is an empty cell. */
-export function csvFile<Row>(
+export function toCsvDownload<Row>(
   response: { header(name: string, value: string): void },
   name: string,
   columns: readonly (keyof Row & string)[],
@@ -19,7 +19,7 @@ export function csvFile<Row>(
 
 function cell(value: unknown): string {
   if (typeof value !== 'string') return String(value ?? '');
-  const text = formulaStart.test(value) ? `'${value}` : value;
+  const text = csvFormulaStartPattern.test(value) ? `'${value}` : value;
   // Some spreadsheets also split at semicolons and tabs, which would start a new cell inside a name.
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -1,6 +1,6 @@
 import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
-import type { UpgradeGate } from '../upgrade/gate.ts';
+import type { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { EtlExtractor, type ExtractorContext } from './extractor.ts';
 import { warehouseLoadedUpTo } from './reports.ts';
 import { etlSources } from './sources.ts';
@@ -10,7 +10,7 @@ import type { EtlRunResult } from './wire.ts';
 export interface EtlDependencies {
   readonly warehouse: Warehouse;
   readonly checkpoints: ReadonlyMap<string, EtlCheckpoint>;
-  readonly gate: UpgradeGate;
+  readonly gate: RollingUpgradeGate;
 }
 
 /** Runs the extractors at the start and on request, one run at a time. */

@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 import {
   type ExportCursor,
   type ExportedRows,
-  type ExportPage,
+  type ExportedRowsPage,
   exportPath,
   type SourceTableName,
 } from './wire.ts';
@@ -21,7 +21,7 @@ export interface ExportedTable<Name extends SourceTableName, Row> {
 }
 
 /** Lets the warehouse's backfill page through a table of this service, on a replica where there is one. */
-export function exportRoute<Name extends SourceTableName, Row, Tables>(
+export function addTableExportRoute<Name extends SourceTableName, Row, Tables>(
   app: FastifyInstance,
   { database, requireCaller }: Pick<ServiceContext<Tables>, 'database' | 'requireCaller'>,
   { name, idsFrom, select, toRow }: ExportedTable<Name, Row>,
@@ -34,7 +34,7 @@ export function exportRoute<Name extends SourceTableName, Row, Tables>(
   app.get<{ Querystring: { after?: unknown } }>(
     `${exportPath}/${name}`,
     { onRequest: requireCaller('analytics') },
-    async ({ query }): Promise<ExportPage<Name>> => {
+    async ({ query }): Promise<ExportedRowsPage<Name>> => {
       const [, id, seq] = /^(\d{1,10}),(\d{1,10})$/.exec(String(query.after ?? '0,0')) ?? [];
       if (id === undefined) throw new HoldfastError('invalid_argument', 'after must be a key such as 7,0.');
       const rows = await read(sql<Row>`${select([Number(id), Number(seq)])} LIMIT ${limits.pageRowsMax}`);

@@ -6,7 +6,7 @@ import type { EtlSource } from './sources.ts';
 import { type EtlCheckpoint, sqlStringLiteral, type Warehouse } from './warehouse.ts';
 import {
   type ExportCursor,
-  type ExportPage,
+  type ExportedRowsPage,
   emptyBatch,
   exportPath,
   type RowBatch,
@@ -119,7 +119,7 @@ export class EtlExtractor {
     await this.#commit(batch, { backfill: { tables, after } }, first);
   }
 
-  async #page(table: SourceTableName, after: ExportCursor, signal: AbortSignal): Promise<ExportPage> {
+  async #page(table: SourceTableName, after: ExportCursor, signal: AbortSignal): Promise<ExportedRowsPage> {
     const { calls, env } = this.#context;
     const response = await calls.request(this.source.service, {
       path: `${exportPath}/${table}?after=${after.join(',')}`,
@@ -128,7 +128,7 @@ export class EtlExtractor {
       attemptTimeoutMs: limits.pageTimeoutMs,
       signal,
     });
-    if (response.status === 200) return response.json() as ExportPage;
+    if (response.status === 200) return response.json() as ExportedRowsPage;
     throw new HoldfastError('unavailable', `The export of ${table} ended with status ${response.status}.`);
   }
 

@@ -8,7 +8,7 @@ import type { ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
 import { z } from 'zod';
 import { appointmentStates } from '../booking/states.ts';
-import { formulaStart } from './csv.ts';
+import { csvFormulaStartPattern } from './csv.ts';
 import type { EtlPipeline } from './etl.ts';
 import { limits } from './limits.ts';
 import { sqlStringLiteral, type Warehouse } from './warehouse.ts';
@@ -35,7 +35,7 @@ const History = z.object({
 const Export = z.object({ table: z.enum(exportedTables), format: z.enum(exportFormats) });
 
 /** Adds the routes that `holdfast barbershop etl`, `export` and the demo use. All need the cluster key. */
-export function internalRoutes(
+export function addEtlAdminRoutes(
   app: FastifyInstance,
   { warehouse, etl }: { readonly warehouse: Warehouse; readonly etl: EtlPipeline },
   { requireKey }: Pick<ServiceContext, 'requireKey'>,
@@ -73,7 +73,7 @@ export function internalRoutes(
   });
 }
 
-const formulaPattern = sqlStringLiteral(formulaStart.source);
+const formulaPattern = sqlStringLiteral(csvFormulaStartPattern.source);
 const asText = (column: string): string =>
   `if(regexp_matches(${column}, ${formulaPattern}), '''', '') || ${column} AS ${column}`;
 const namesAsText = `* REPLACE (${asText('first_name')}, ${asText('last_name')})`;

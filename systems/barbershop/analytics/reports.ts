@@ -37,11 +37,11 @@ export function warehouseLoadedUpTo(
   return atMs === 0 ? null : new Date(atMs).toISOString();
 }
 
-export const reportBarbers = (warehouse: Warehouse, range: DateRange): Promise<BarbersReport> =>
+export const queryAllBarbersReport = (warehouse: Warehouse, range: DateRange): Promise<BarbersReport> =>
   warehouse.reports.run((connection) => totals(connection, range));
 
 /** Returns undefined if the warehouse has no such barber. */
-export function reportBarber(
+export function queryBarberReport(
   warehouse: Warehouse,
   id: number,
   range: DateRange,

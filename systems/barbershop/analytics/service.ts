@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { implement, variable } from 'holdfast';
-import { userCheckClient } from '../chat/people.ts';
+import { createGrpcUserLookup } from '../chat/people.ts';
 import { AnalyticsApi, BarberMetrics, BarberRow } from '../contracts/analytics.ts';
-import { detailErrorBody, status } from '../responses.ts';
-import { type Caller, labModeCaller, openIdentityVerifier } from '../tokens.ts';
-import { UpgradeGate } from '../upgrade/gate.ts';
-import { csvFile } from './csv.ts';
+import { detailErrorBody, handleStatusRequest } from '../responses.ts';
+import { type AuthenticatedCaller, labModeCaller, openIdentityVerifier } from '../tokens.ts';
+import { RollingUpgradeGate } from '../upgrade/gate.ts';
+import { toCsvDownload } from './csv.ts';
 import { EtlPipeline } from './etl.ts';
-import { internalRoutes } from './internal-routes.ts';
+import { addEtlAdminRoutes } from './internal-routes.ts';
 import { limits } from './limits.ts';
-import { reportBarber, reportBarbers } from './reports.ts';
+import { queryAllBarbersReport, queryBarberReport } from './reports.ts';
 import { Warehouse } from './warehouse.ts';
 
 /** The ETL, its warehouse and the reports. One instance owns the file, and no other service depends on it. */
@@ -26,12 +26,12 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
     },
     async start(context) {
       const file = join(context.env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
-      const check = userCheckClient(context);
-      const identities = openIdentityVerifier<Caller>(context, {
+      const check = createGrpcUserLookup(context);
+      const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
         holder: async (token, isDirect) => (isDirect ? check(token.id) : token),
       });
       const warehouse = await Warehouse.open(file, context.config.WAREHOUSE_MEMORY_MB);
-      const gate = new UpgradeGate(context.discovery);
+      const gate = new RollingUpgradeGate(context.discovery);
       const etl = new EtlPipeline({ warehouse, checkpoints: await warehouse.checkpoints(), gate }, context);
       context.onDrain(() => void etl.close());
       return { identities, warehouse, gate, etl };
@@ -42,7 +42,10 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
       gate.close();
       await warehouse.close();
     },
-    authenticate: ({ headers }, { state: { identities } }): Caller | Promise<Caller> =>
+    authenticate: (
+      { headers },
+      { state: { identities } },
+    ): AuthenticatedCaller | Promise<AuthenticatedCaller> =>
       identities.isLab ? labModeCaller : identities.identify(headers),
     authorize: {
       barbers: (user) => user.userType === 'admin',
@@ -53,18 +56,23 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
     errorBody: detailErrorBody,
     handlers: {
       async barbers({ format, ...range }, { state, response }) {
-        const report = await reportBarbers(state.warehouse, range);
+        const report = await queryAllBarbersReport(state.warehouse, range);
         if (format !== 'csv') return report;
-        return csvFile(response, 'barbers', BarberRow.keyof().options, report.barbers);
+        return toCsvDownload(response, 'barbers', BarberRow.keyof().options, report.barbers);
       },
       async barber({ id, format, ...range }, { state, response, fail }) {
-        const report = await reportBarber(state.warehouse, id, range);
+        const report = await queryBarberReport(state.warehouse, id, range);
         if (report === undefined) throw fail('not_found', undefined, 'Barber not found.');
         if (format !== 'csv') return report;
-        return csvFile(response, `barber-${id}`, ['date', ...BarberMetrics.keyof().options], report.days);
+        return toCsvDownload(
+          response,
+          `barber-${id}`,
+          ['date', ...BarberMetrics.keyof().options],
+          report.days,
+        );
       },
       runEtl: (_, { state }) => state.etl.run(),
-      status,
+      status: handleStatusRequest,
     },
     schedules: {
       // The ETL logs its own failures, and the next scheduled run retries. Runs that queue behind the current
@@ -75,6 +83,6 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
         effect: (_, { state }) => state.etl.run().catch(() => {}),
       },
     },
-    http: (app, context) => internalRoutes(app, context.state, context),
+    http: (app, context) => addEtlAdminRoutes(app, context.state, context),
   });
 }

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { Prng } from 'holdfast/std';
 import { expect, it, onTestFinished } from 'vitest';
 import { appointmentStates } from '../booking/states.ts';
-import { reportBarber } from './reports.ts';
-import { expectedFigures } from './testing/ledger.ts';
-import { inventChats } from './testing/seed.ts';
+import { queryBarberReport } from './reports.ts';
+import { expectedBarberMetrics } from './testing/ledger.ts';
+import { generateSampleChats } from './testing/seed.ts';
 import { Warehouse } from './warehouse.ts';
 import { emptyBatch, type RowBatch } from './wire.ts';
 
@@ -20,7 +20,7 @@ async function open() {
 it.each(['in order', 'shuffled'])(
   'batches loaded %s, with duplicates, yield the expected statistics',
   async (order) => {
-    const [warehouse, prng, chats] = [await open(), new Prng(7), [...inventChats(1, 150, [1, 2])]];
+    const [warehouse, prng, chats] = [await open(), new Prng(7), [...generateSampleChats(1, 150, [1, 2])]];
     const facts: RowBatch = {
       barbers: [1, 2].map((id) => [id, 'A', 'B', 45, false]),
       chats: chats.map(({ chat }) => chat),
@@ -49,11 +49,11 @@ it.each(['in order', 'shuffled'])(
     for (const rebuilds of order === 'in order' ? [false, true] : [true]) {
       if (rebuilds) await warehouse.rebuild();
       for (const range of [{}, { from: '2025-03-01', to: '2025-03-31' }, { from: '2030-01-01' }]) {
-        const { days, ...totals } = await reportBarber(warehouse, 2, range);
-        expect(totals).toMatchObject({ rating: '4.5', ...expectedFigures(facts, 2, range) });
+        const { days, ...totals } = await queryBarberReport(warehouse, 2, range);
+        expect(totals).toMatchObject({ rating: '4.5', ...expectedBarberMetrics(facts, 2, range) });
         expect(days.reduce((sum, day) => sum + day.messages_sent, 0)).toBe(totals.messages_sent);
         for (const { date, ...day } of days.slice(0, 10))
-          expect(day).toEqual(expectedFigures(facts, 2, { from: date, to: date }));
+          expect(day).toEqual(expectedBarberMetrics(facts, 2, { from: date, to: date }));
       }
     }
   },
@@ -67,11 +67,11 @@ it('a batch that fails leaves neither its rows nor its checkpoint', async () => 
   // The price is too large for its column, and appointments are merged last.
   const failing = { ...batch, appointments: [[1, 2, 1, 0, 1e30, 'requested']] };
   await expect(warehouse.load(failing, { source: 'authen', checkpoint })).rejects.toThrow(/DECIMAL/);
-  expect([await reportBarber(warehouse, 1, {}), await warehouse.checkpoints()]).toEqual([
+  expect([await queryBarberReport(warehouse, 1, {}), await warehouse.checkpoints()]).toEqual([
     undefined,
     new Map(),
   ]);
   await warehouse.load(batch, { source: 'authen', checkpoint });
-  expect(await reportBarber(warehouse, 1, {})).toMatchObject({ chats: 0, median_response_s: null });
+  expect(await queryBarberReport(warehouse, 1, {})).toMatchObject({ chats: 0, median_response_s: null });
   expect(await warehouse.checkpoints()).toEqual(new Map([['authen', checkpoint]]));
 });

@@ -30,7 +30,7 @@ export const rowCountOf = (batch: RowBatch): number =>
 /** The key of the last row read: an id, and for a message its `seq`. */
 export type ExportCursor = readonly [id: number, seq: number];
 
-export interface ExportPage<Name extends SourceTableName = SourceTableName> {
+export interface ExportedRowsPage<Name extends SourceTableName = SourceTableName> {
   /** The rows in key order. An empty list marks the end. */
   readonly rows: readonly ExportedRows[Name][];
   /** The highest id in the table, for showing progress. */

@@ -11,7 +11,7 @@ import { SignInAttempts } from './attempts.ts';
 import { UserChangeFeed } from './changes.ts';
 import { limits } from './limits.ts';
 import { RevocationNotifier } from './revocations.ts';
-import { migrations, type Tables } from './schema.ts';
+import { type AuthenTables, migrations } from './schema.ts';
 import { openSigningKeys } from './signing-keys.ts';
 import { UserRepository } from './users.ts';
 
@@ -27,7 +27,7 @@ const anna = {
   userType: 'customer',
 } as const;
 
-let database: Database<Tables>;
+let database: Database<AuthenTables>;
 /** The Argon2 cost of every hash computed. */
 let work: Argon2Cost[];
 

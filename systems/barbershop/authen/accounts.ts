@@ -1,6 +1,6 @@
 import type { Clock } from 'holdfast/host';
 import type { Identity, Passwords, SigningKeys } from 'holdfast/identity';
-import { badCredentials, type Caller, tokenAudience } from '../tokens.ts';
+import { type AuthenticatedCaller, invalidCredentialsError, tokenAudience } from '../tokens.ts';
 import type { SignInAttempts } from './attempts.ts';
 import { normalizeUnicode, type Registration } from './core/fields.ts';
 import { limits } from './limits.ts';
@@ -16,7 +16,7 @@ export interface AccountDependencies {
   readonly clock: Clock;
 }
 
-export type SignedInUser = Caller & Pick<User, 'username'> & Pick<Identity, 'claims'>;
+export type SignedInUser = AuthenticatedCaller & Pick<User, 'username'> & Pick<Identity, 'claims'>;
 
 export interface Session {
   readonly user: User;
@@ -55,7 +55,7 @@ export class AccountLifecycle {
   /** Exchanges a valid token for a new one, until the session reaches its maximum age. */
   async refresh({ claims, ...user }: SignedInUser): Promise<string> {
     const beganS = typeof claims.auth_time === 'number' ? claims.auth_time : this.#nowS;
-    if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) throw badCredentials();
+    if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) throw invalidCredentialsError();
     return this.#tokenOf(user, beganS);
   }
 
@@ -114,7 +114,7 @@ export class AccountLifecycle {
     }
   }
 
-  #tokenOf({ id, userType, session }: Caller, beganS: number): Promise<string> {
+  #tokenOf({ id, userType, session }: AuthenticatedCaller, beganS: number): Promise<string> {
     return this.#parts.keys.issue({
       user: String(id),
       audience: tokenAudience,

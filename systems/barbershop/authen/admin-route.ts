@@ -4,7 +4,7 @@ import type { ServiceContext } from 'holdfast/service';
 import type { AccountLifecycle } from './accounts.ts';
 
 /** Registers the route of `holdfast barbershop admin`. */
-export function adminRoute(
+export function addGrantAdminRoute(
   app: FastifyInstance,
   accounts: AccountLifecycle,
   context: ServiceContext,

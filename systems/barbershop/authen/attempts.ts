@@ -3,9 +3,9 @@ import { type Database, HoldfastError, isOutcomeUnknown, sql } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
-import type { Tables } from './schema.ts';
+import type { AuthenTables } from './schema.ts';
 
-type Row = Tables['sign_in_attempts'];
+type Row = AuthenTables['sign_in_attempts'];
 
 interface Subject {
   readonly key: string;
@@ -18,10 +18,10 @@ interface Subject {
  * If a failover leaves a write unconfirmed, the count errs high: counting is repeated, and a refund is not.
  */
 export class SignInAttempts {
-  readonly #database: Database<Tables>;
+  readonly #database: Database<AuthenTables>;
   readonly #clock: Clock;
 
-  constructor(database: Database<Tables>, clock: Clock) {
+  constructor(database: Database<AuthenTables>, clock: Clock) {
     this.#database = database;
     this.#clock = clock;
   }

@@ -8,16 +8,16 @@ import { UserChangeFeed } from './changes.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { RevocationNotifier } from './revocations.ts';
-import type { Tables } from './schema.ts';
+import type { AuthenTables } from './schema.ts';
 import { openSigningKeys } from './signing-keys.ts';
 import { UserRepository } from './users.ts';
 
-export type AuthenStartContext = ServiceContext<Tables> & { readonly guard: Guard<Tables> };
+export type AuthenStartContext = ServiceContext<AuthenTables> & { readonly guard: Guard<AuthenTables> };
 
 /** The components of an instance. */
-export type AuthenState = Awaited<ReturnType<typeof openAuthen>>;
+export type AuthenComponents = Awaited<ReturnType<typeof createAuthenComponents>>;
 
-export async function openAuthen(
+export async function createAuthenComponents(
   context: AuthenStartContext,
   { sleepS, passwordMemoryKib: memoryKib = limits.argon2.memoryKib }: AuthenEnvironment,
 ) {

@@ -3,7 +3,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { startUnderTest } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { expect, it } from 'vitest';
-import { changeRoutes } from './change-routes.ts';
+import { addUserChangeFeedRoutes } from './change-routes.ts';
 import { UserChangeFeed } from './changes.ts';
 import { migrations } from './schema.ts';
 
@@ -20,7 +20,11 @@ it('a draining instance returns 503 to change feed subscribers without logging a
       const onDrain = (end: () => void): void => {
         drain = end;
       };
-      changeRoutes(app, { changes: new UserChangeFeed(database, clock) }, { requireCaller, onDrain });
+      addUserChangeFeedRoutes(
+        app,
+        { changes: new UserChangeFeed(database, clock) },
+        { requireCaller, onDrain },
+      );
     },
   });
   try {

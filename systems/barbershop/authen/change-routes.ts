@@ -2,14 +2,14 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import type { AuthenState } from './authen.ts';
+import type { AuthenComponents } from './authen.ts';
 
 type ChangesQuery = { readonly Querystring: { readonly after?: unknown } };
 
 /** Registers the long-polling change feed for services that store user data. */
-export function changeRoutes(
+export function addUserChangeFeedRoutes(
   app: FastifyInstance,
-  { changes }: Pick<AuthenState, 'changes'>,
+  { changes }: Pick<AuthenComponents, 'changes'>,
   { requireCaller, onDrain }: Pick<ServiceContext, 'requireCaller' | 'onDrain'>,
 ): void {
   const draining = new AbortController();

@@ -3,19 +3,19 @@ import type { Clock } from 'holdfast/host';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { abortableSleep } from '../changes/pause.ts';
 import { limits } from './limits.ts';
-import type { Tables } from './schema.ts';
+import type { AuthenTables } from './schema.ts';
 
 /**
  * The feed of changed users, for services that store user data. Only each user's last change is kept, so a
  * follower that was down for long gets the final state and not the steps in between.
  */
 export class UserChangeFeed {
-  readonly #database: Database<Tables>;
+  readonly #database: Database<AuthenTables>;
   readonly #clock: Clock;
   /** Aborted when this instance has changed a user. */
   #noted = new AbortController();
 
-  constructor(database: Database<Tables>, clock: Clock) {
+  constructor(database: Database<AuthenTables>, clock: Clock) {
     this.#database = database;
     this.#clock = clock;
   }
@@ -24,7 +24,7 @@ export class UserChangeFeed {
    * Records a change. It must run in the exclusive transaction that changes the user, so that a change that
    * commits later has a higher timestamp, whatever the instances' clocks say.
    */
-  async note(tx: Transaction<Tables>, userId: number): Promise<void> {
+  async note(tx: Transaction<AuthenTables>, userId: number): Promise<void> {
     const nowMs = Math.ceil(this.#clock.wallMs());
     const times = { at_ms: Math.max(nowMs, (await this.last(tx)) + 1), until_ms: nowMs };
     await tx
@@ -41,7 +41,7 @@ export class UserChangeFeed {
   }
 
   /** Returns the time of the latest change. */
-  async last(from: Pick<Database<Tables>, 'selectFrom'> = this.#database): Promise<number> {
+  async last(from: Pick<Database<AuthenTables>, 'selectFrom'> = this.#database): Promise<number> {
     const row = await from
       .selectFrom('changes')
       .select(({ fn }) => fn.max('at_ms').as('at'))

@@ -1,27 +1,27 @@
 import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Action, ActionContext } from 'holdfast/transactions';
-import { accountActionFields, type UserDeletion } from '../deletion/wire.ts';
-import type { Tables } from './schema.ts';
+import { deletionActionDefaults, type UserDeletion } from '../deletion/wire.ts';
+import type { AuthenTables } from './schema.ts';
 import { eraseUser } from './users.ts';
 
-type Context = ActionContext<UserDeletion, Tables>;
+type Context = ActionContext<UserDeletion, AuthenTables>;
 
 /**
  * The authen service's actions for both kinds of account deletion. `announce` revokes the tokens of an erased
  * user.
  */
-export function deletionActions(
+export function authenDeletionActions(
   clock: Clock,
   announce: (userId: number) => Promise<void>,
-): Record<string, Action<UserDeletion, Tables>> {
+): Record<string, Action<UserDeletion, AuthenTables>> {
   const erase = ({ tx, input }: Context): Promise<boolean> => eraseUser(tx, input.userId);
   // This runs after the commit: the change feed needs an exclusive transaction, and the action's is not.
   const after = ({ input }: Pick<Context, 'input'>): Promise<void> => announce(input.userId);
   return {
-    'delete-account': { ...accountActionFields, prepare: authorize, commit: erase, after },
+    'delete-account': { ...deletionActionDefaults, prepare: authorize, commit: erase, after },
     deactivate: {
-      ...accountActionFields,
+      ...deletionActionDefaults,
       async run(context) {
         const { tx, input, transactionId } = context;
         await authorize(context);
@@ -37,7 +37,7 @@ export function deletionActions(
           .where((eb) => eb.and({ user_id: input.userId, transaction_id: transactionId }))
           .execute(),
     },
-    'erase-account': { ...accountActionFields, run: erase, after },
+    'erase-account': { ...deletionActionDefaults, run: erase, after },
   };
 }
 

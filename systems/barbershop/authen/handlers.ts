@@ -1,14 +1,14 @@
 import type { AuthenticationRequest, Handlers } from 'holdfast/api';
 import { keyCheck, type ServiceContext } from 'holdfast/service';
 import { abortableSleep } from '../changes/pause.ts';
-import { type AuthenApi, wrongCredentials } from '../contracts/authen.ts';
-import { notAllowed, status } from '../responses.ts';
+import { type AuthenApi, invalidCredentialsMessage } from '../contracts/authen.ts';
+import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import { labModeCaller } from '../tokens.ts';
 import type { SignedInUser } from './accounts.ts';
-import type { AuthenState } from './authen.ts';
+import type { AuthenComponents } from './authen.ts';
 import type { User } from './users.ts';
 
-type Context = ServiceContext & { readonly state: AuthenState };
+type Context = ServiceContext & { readonly state: AuthenComponents };
 
 const openInLab = ['users', 'rate', 'remove', 'check'];
 const unknownUser = 'User not found.';
@@ -22,7 +22,7 @@ export async function authenticate(
   return isOpen ? { ...labModeCaller, username: '', claims: {} } : identities.identify(headers);
 }
 
-export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser> = {
+export const authenApiHandlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser> = {
   async signUp({ first_name: firstName, last_name: lastName, ...form }, { state, fail }) {
     const userType = form.user_type ?? form.type ?? 'customer';
     if ((await state.accounts.signUp({ ...form, firstName, lastName, userType })) === undefined)
@@ -31,7 +31,7 @@ export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser
   },
   async signIn({ username, password }, { state, request, fail }) {
     const session = await state.accounts.signIn(username, password, state.gateways.clientOf(request));
-    if (session === undefined) throw fail('wrong', undefined, wrongCredentials);
+    if (session === undefined) throw fail('wrong', undefined, invalidCredentialsMessage);
     return { user_id: session.user.id, token: session.token };
   },
   refresh: async (_, { state, user }) => ({ user_id: user.id, token: await state.accounts.refresh(user) }),
@@ -39,7 +39,7 @@ export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser
     if (
       !(await state.accounts.changePassword(user, { from, to, address: state.gateways.clientOf(request) }))
     )
-      throw fail('wrong', undefined, wrongCredentials);
+      throw fail('wrong', undefined, invalidCredentialsMessage);
   },
   signOut: (_, { state, user }) => state.accounts.signOut(user.id),
   deletions: async (_, { state, user }) =>
@@ -49,7 +49,7 @@ export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser
     })),
 
   barbers: async ({ after }, { state }) => (await state.users.list(after, 'employee')).map(shown),
-  barbersAlias: (input, context) => handlers.barbers(input, context),
+  barbersAlias: (input, context) => authenApiHandlers.barbers(input, context),
   users: async ({ after }, { state }) => (await state.users.list(after)).map(shown),
   async rate({ user_id: id, new_rating: rating }, { state: { users }, user, fail }) {
     const barber = await users.find(id);
@@ -62,7 +62,7 @@ export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser
   },
   async remove({ id }, { state: { users, accounts }, user, fail }) {
     if ((await users.find(id)) === undefined) throw fail('not_found', undefined, unknownUser);
-    if (user.id !== id && user.userType !== 'admin') throw notAllowed();
+    if (user.id !== id && user.userType !== 'admin') throw permissionDeniedError();
     if (!(await accounts.remove(id))) throw fail('not_found', undefined, unknownUser);
   },
   async check({ user_id: id }, { state, fail }) {
@@ -71,7 +71,7 @@ export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser
     return shown(user);
   },
 
-  status,
+  status: handleStatusRequest,
   async sleep(_, { host, state, signal }) {
     await abortableSleep(host.clock, state.sleepMs, signal);
     return { message: 'You are not supposed to see this message!' };

@@ -1,7 +1,7 @@
 import type { Clock } from 'holdfast/host';
 import type { Gateways } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
-import { type FollowerOptions, UserChangeFollower } from '../changes/follower.ts';
+import { UserChangeFollower, type UserChangeFollowerOptions } from '../changes/follower.ts';
 import type { UserChangeFeed } from './changes.ts';
 import { limits } from './limits.ts';
 
@@ -47,7 +47,7 @@ interface Parts {
   readonly clock: Clock;
 }
 
-function followingOf(gateway: string, { changes, gateways, clock }: Parts): FollowerOptions {
+function followingOf(gateway: string, { changes, gateways, clock }: Parts): UserChangeFollowerOptions {
   let notifiedIncarnation: string | undefined;
   let life: string | undefined;
   return {

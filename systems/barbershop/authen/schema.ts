@@ -1,7 +1,7 @@
 import type { Generated, Migrations } from 'holdfast';
 import type { UserType } from './core/fields.ts';
 
-export interface Tables {
+export interface AuthenTables {
   users: {
     id: Generated<number>;
     username: string;
@@ -20,7 +20,7 @@ export interface Tables {
 }
 
 /** Each entry advances the schema by one version. Released entries must not change. */
-export const migrations: Migrations<Tables> = [
+export const migrations: Migrations<AuthenTables> = [
   [
     // A token is invalid unless its session number equals the `session` column.
     `CREATE TABLE users (

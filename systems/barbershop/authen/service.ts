@@ -6,14 +6,14 @@ import { withPhaseLogging } from '../deletion/logged.ts';
 import { authenEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
 import { upgradeCapabilities } from '../upgrade/gate.ts';
-import { adminRoute } from './admin-route.ts';
-import { type AuthenStartContext, openAuthen } from './authen.ts';
-import { changeRoutes } from './change-routes.ts';
-import { deletionActions } from './deletion.ts';
+import { addGrantAdminRoute } from './admin-route.ts';
+import { type AuthenStartContext, createAuthenComponents } from './authen.ts';
+import { addUserChangeFeedRoutes } from './change-routes.ts';
+import { authenDeletionActions } from './deletion.ts';
 import type { AuthenEnvironment } from './environment.ts';
-import { exportRoutes } from './export.ts';
+import { addBarberExportRoutes } from './export.ts';
 import { Authen } from './gen/authen_pb.js';
-import { authenticate, handlers } from './handlers.ts';
+import { authenApiHandlers, authenticate } from './handlers.ts';
 import { limits } from './limits.ts';
 import { migrations } from './schema.ts';
 import type { UserRepository } from './users.ts';
@@ -29,7 +29,7 @@ export function authenService(environment: AuthenEnvironment) {
     database: { migrations },
     limits: { bodyBytesMax: limits.bodyBytesMax },
     publishes: authenEvents,
-    start: (context: AuthenStartContext) => openAuthen(context, environment),
+    start: (context: AuthenStartContext) => createAuthenComponents(context, environment),
     stop: (authen) => authen.close(),
     authenticate,
     authorize: { users: ({ userType }) => userType === 'admin' },
@@ -39,18 +39,18 @@ export function authenService(environment: AuthenEnvironment) {
       if (fields === undefined || !forms.includes(operation)) return detailErrorBody(error);
       return Object.fromEntries(fields.map((each) => [each.field, [each.message]]));
     },
-    handlers,
+    handlers: authenApiHandlers,
     allow: { actions: ['gateway'] },
     actions: ({ host, log, state }) =>
       withPhaseLogging(
-        deletionActions(host.clock, (id) => state.accounts.noteErased(id)),
+        authenDeletionActions(host.clock, (id) => state.accounts.noteErased(id)),
         log,
       ),
     http(app, context) {
       opened.resolve(context.state.users);
-      adminRoute(app, context.state.accounts, context);
-      changeRoutes(app, context.state, context);
-      exportRoutes(app, context);
+      addGrantAdminRoute(app, context.state.accounts, context);
+      addUserChangeFeedRoutes(app, context.state, context);
+      addBarberExportRoutes(app, context);
     },
     grpc: ({ env }) => [
       grpcService(Authen, {

@@ -3,9 +3,9 @@ import type { Clock } from 'holdfast/host';
 import { SigningKeys } from 'holdfast/identity';
 import { issuerName } from '../tokens.ts';
 import { limits } from './limits.ts';
-import type { Tables } from './schema.ts';
+import type { AuthenTables } from './schema.ts';
 
-export function openSigningKeys(database: Database<Tables>, clock: Clock): Promise<SigningKeys> {
+export function openSigningKeys(database: Database<AuthenTables>, clock: Clock): Promise<SigningKeys> {
   const lifetimeMs = limits.tokenLifetimeMs;
   return SigningKeys.open(database, clock, { issuer: issuerName, table: 'signing_keys', lifetimeMs });
 }

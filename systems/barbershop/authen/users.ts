@@ -6,7 +6,7 @@ import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../event
 import type { UserChangeFeed } from './changes.ts';
 import { type Registration, type UserType, usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
-import type { Tables } from './schema.ts';
+import type { AuthenTables } from './schema.ts';
 
 export interface User {
   readonly id: number;
@@ -39,11 +39,15 @@ const nextSession = sql<number>`session + 1`;
 
 /** The users in the database. Finding and listing them goes to the replicas. */
 export class UserRepository {
-  readonly #database: Database<Tables>;
+  readonly #database: Database<AuthenTables>;
   readonly #changes: UserChangeFeed;
-  readonly #guard: Guard<Tables>;
+  readonly #guard: Guard<AuthenTables>;
 
-  constructor(database: Database<Tables>, changes: UserChangeFeed, guard = withoutDeletionGuard(database)) {
+  constructor(
+    database: Database<AuthenTables>,
+    changes: UserChangeFeed,
+    guard = withoutDeletionGuard(database),
+  ) {
     this.#guard = guard;
     this.#database = database;
     this.#changes = changes;
@@ -224,8 +228,8 @@ export class UserRepository {
    * rating.
    */
   async #change(
-    query: (tx: Transaction<Tables>) => { executeTakeFirst(): Promise<User | undefined> },
-    publish?: (tx: Transaction<Tables>, user: User) => Promise<void>,
+    query: (tx: Transaction<AuthenTables>) => { executeTakeFirst(): Promise<User | undefined> },
+    publish?: (tx: Transaction<AuthenTables>, user: User) => Promise<void>,
   ): Promise<User | undefined> {
     const changed = await this.#database.exclusively(async (tx) => {
       const user = await query(tx).executeTakeFirst();
@@ -240,7 +244,7 @@ export class UserRepository {
 }
 
 /** Returns false if there was no such user. */
-export async function eraseUser(tx: Transaction<Tables>, id: number): Promise<boolean> {
+export async function eraseUser(tx: Transaction<AuthenTables>, id: number): Promise<boolean> {
   const { numDeletedRows } = await tx.deleteFrom('users').where('id', '=', id).executeTakeFirst();
   await tx.deleteFrom('deactivations').where('user_id', '=', id).execute();
   if (numDeletedRows > 0) await tx.publish(UserDeleted, { userId: id });

@@ -2,7 +2,7 @@ import { type Database, sql, type Transaction } from 'holdfast';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import type { AppointmentSlot } from './hours.ts';
 import { limits } from './limits.ts';
-import type { Tables } from './schema.ts';
+import type { BookingTables } from './schema.ts';
 import { type AppointmentState, slotOccupyingStates, upcomingStates } from './states.ts';
 
 export interface Appointment extends AppointmentSlot {
@@ -16,8 +16,8 @@ export interface Appointment extends AppointmentSlot {
   readonly transactionId: string;
 }
 
-export type BookingTransaction = Transaction<Tables>;
-export type BookingReader = Pick<Database<Tables>, 'selectFrom'>;
+export type BookingTransaction = Transaction<BookingTables>;
+export type BookingDatabaseReader = Pick<Database<BookingTables>, 'selectFrom'>;
 
 const columns = [
   'id',
@@ -31,16 +31,18 @@ const columns = [
   'transaction_id as transactionId',
 ] as const;
 
-const all = (from: BookingReader) => from.selectFrom('appointments').select(columns);
+const all = (from: BookingDatabaseReader) => from.selectFrom('appointments').select(columns);
 
 const involves = (userId: number) => sql<boolean>`(customer_id = ${userId} OR employee_id = ${userId})`;
 
-export const findAppointment = (from: BookingReader, id: number): Promise<Appointment | undefined> =>
-  all(from).where('id', '=', id).executeTakeFirst();
+export const findAppointment = (
+  from: BookingDatabaseReader,
+  id: number,
+): Promise<Appointment | undefined> => all(from).where('id', '=', id).executeTakeFirst();
 
 /** Lists a user's appointments: the next one first, and then the past ones from the latest back. */
 export const appointmentsOf = (
-  from: BookingReader,
+  from: BookingDatabaseReader,
   userId: number,
   nowMs: number,
 ): Promise<Appointment[]> =>
@@ -52,12 +54,12 @@ export const appointmentsOf = (
     .limit(limits.appointmentsListedMax)
     .execute();
 
-export const openAppointmentsOf = (from: BookingReader, userId: number): Promise<Appointment[]> =>
+export const openAppointmentsOf = (from: BookingDatabaseReader, userId: number): Promise<Appointment[]> =>
   all(from).where(involves(userId)).where('state', 'in', upcomingStates).execute();
 
 /** Looks for overlap and not for equal times, because a barber may have changed the length of slots. */
 export const overlappingAppointments = (
-  from: BookingReader,
+  from: BookingDatabaseReader,
   employeeId: number,
   period: AppointmentSlot,
 ): Promise<Appointment[]> =>

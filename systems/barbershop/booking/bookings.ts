@@ -2,30 +2,35 @@ import { ApiError, type Database, HoldfastError } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import type { UserLookup } from '../chat/people.ts';
 import { chatMemberLockKeys, userLockKey } from '../deletion/wire.ts';
-import { notAllowed } from '../responses.ts';
-import { badCredentials } from '../tokens.ts';
-import type { UpgradeGate } from '../upgrade/gate.ts';
+import { permissionDeniedError } from '../responses.ts';
+import { invalidCredentialsError } from '../tokens.ts';
+import type { RollingUpgradeGate } from '../upgrade/gate.ts';
 import {
   type Appointment,
   addAppointment,
   appointmentsOf,
-  type BookingReader,
+  type BookingDatabaseReader,
   findAppointment,
   overlappingAppointments,
   setAppointmentState,
 } from './appointments.ts';
 import { type DeletionDependencies, isDeactivated, isUserErased } from './deletion.ts';
-import { type AppointmentSlot, slotAt, slotsOn, type WorkingHoursConfig } from './hours.ts';
+import {
+  type AppointmentSlot,
+  appointmentSlotStartingAt,
+  appointmentSlotsOnDate,
+  type WorkingHoursConfig,
+} from './hours.ts';
 import { limits } from './limits.ts';
 import { cancelReminder, planReminder } from './reminders.ts';
 import { appointmentNoticeOf } from './sagas.ts';
-import type { Tables } from './schema.ts';
+import type { BookingTables } from './schema.ts';
 import type { AppointmentTransition } from './states.ts';
 
 export interface BookingDependencies extends DeletionDependencies {
-  readonly database: Database<Tables>;
-  readonly guard: Guard<Tables>;
-  readonly gate: UpgradeGate;
+  readonly database: Database<BookingTables>;
+  readonly guard: Guard<BookingTables>;
+  readonly gate: RollingUpgradeGate;
   readonly check: UserLookup;
   readonly confirmMs: number;
 }
@@ -42,7 +47,7 @@ export class BookingOperations {
   setHours(employeeId: number, given: WorkingHoursConfig): Promise<void> {
     const hours = JSON.stringify(given);
     return this.#parts.guard.write([userLockKey(employeeId)], async (tx) => {
-      if (await isUserErased(tx, employeeId)) throw badCredentials();
+      if (await isUserErased(tx, employeeId)) throw invalidCredentialsError();
       await tx
         .insertInto('working_hours')
         .values({ employee_id: employeeId, hours })
@@ -64,7 +69,10 @@ export class BookingOperations {
     const { database, guard, clock } = this.#parts;
     const hours = await this.hoursOf(employeeId);
     const nowMs = clock.wallMs();
-    const slots = hours === undefined ? [] : slotsOn(hours, date).filter((slot) => slot.startsAtMs > nowMs);
+    const slots =
+      hours === undefined
+        ? []
+        : appointmentSlotsOnDate(hours, date).filter((slot) => slot.startsAtMs > nowMs);
     const day = { startsAtMs: slots[0]?.startsAtMs ?? 0, endsAtMs: slots.at(-1)?.endsAtMs ?? 0 };
     const taken = await guard.read(
       () => overlappingAppointments(database, employeeId, day),
@@ -78,8 +86,8 @@ export class BookingOperations {
   async book(customerId: number, employeeId: number, startsAtMs: number): Promise<Appointment> {
     const { database, guard, gate, sagas, clock, confirmMs } = this.#parts;
     await gate.require('Booking');
-    const offerIn = async (from: BookingReader, hours: WorkingHoursConfig | undefined) => {
-      const slot = hours && slotAt(hours, startsAtMs);
+    const offerIn = async (from: BookingDatabaseReader, hours: WorkingHoursConfig | undefined) => {
+      const slot = hours && appointmentSlotStartingAt(hours, startsAtMs);
       if (startsAtMs <= clock.wallMs())
         throw new HoldfastError('invalid_argument', 'This time is in the past.');
       if (hours === undefined || slot === undefined)
@@ -92,7 +100,7 @@ export class BookingOperations {
     await offerIn(database, await this.hoursOf(employeeId));
     await this.#requireBarber(employeeId);
     const appointment = await guard.write(chatMemberLockKeys({ customerId, employeeId }), async (tx) => {
-      if (await isUserErased(tx, customerId)) throw badCredentials();
+      if (await isUserErased(tx, customerId)) throw invalidCredentialsError();
       if (await isDeactivated(tx, customerId))
         throw new HoldfastError('permission_denied', 'Your account is being deleted.');
       const offer = await offerIn(tx, await bookableHours(tx, employeeId));
@@ -117,7 +125,7 @@ export class BookingOperations {
       if (appointment?.customerId !== userId && appointment?.employeeId !== userId)
         throw new ApiError('not_found', undefined, 'Appointment not found.');
       await guard.check(tx, chatMemberLockKeys(appointment));
-      if (userId !== appointment.employeeId && !isForCustomer) throw notAllowed();
+      if (userId !== appointment.employeeId && !isForCustomer) throw permissionDeniedError();
       const { state, transactionId } = appointment;
       if (!from.includes(state))
         throw new ApiError(
@@ -147,7 +155,7 @@ export class BookingOperations {
 }
 
 async function bookableHours(
-  from: BookingReader,
+  from: BookingDatabaseReader,
   employeeId: number,
 ): Promise<WorkingHoursConfig | undefined> {
   if (await isDeactivated(from, employeeId)) throw noSuchBarber();

@@ -1,27 +1,29 @@
 import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Action } from 'holdfast/transactions';
-import { accountActionFields, type UserDeletion } from '../deletion/wire.ts';
+import { deletionActionDefaults, type UserDeletion } from '../deletion/wire.ts';
 import {
-  type BookingReader,
+  type BookingDatabaseReader,
   type BookingTransaction,
   eraseAppointmentsOf,
   openAppointmentsOf,
   setAppointmentState,
 } from './appointments.ts';
-import type { Sagas } from './sagas.ts';
-import type { Tables } from './schema.ts';
+import type { BookingSagaClients } from './sagas.ts';
+import type { BookingTables } from './schema.ts';
 
 export interface DeletionDependencies {
-  readonly sagas: Sagas;
+  readonly sagas: BookingSagaClients;
   readonly clock: Clock;
 }
 
 /** The booking service's actions for both kinds of account deletion. */
-export function deletionActions(parts: DeletionDependencies): Record<string, Action<UserDeletion, Tables>> {
+export function bookingDeletionActions(
+  parts: DeletionDependencies,
+): Record<string, Action<UserDeletion, BookingTables>> {
   return {
     'delete-account': {
-      ...accountActionFields,
+      ...deletionActionDefaults,
       async prepare({ tx, input }) {
         const open = await openAppointmentsOf(tx, input.userId);
         if (open.some(({ endsAtMs }) => endsAtMs > parts.clock.wallMs()))
@@ -30,7 +32,7 @@ export function deletionActions(parts: DeletionDependencies): Record<string, Act
       commit: ({ tx, input }) => eraseUser(tx, input.userId, parts),
     },
     'stop-bookings': {
-      ...accountActionFields,
+      ...deletionActionDefaults,
       async run({ tx, input, transactionId }) {
         await tx
           .insertInto('booking_stops')
@@ -44,7 +46,7 @@ export function deletionActions(parts: DeletionDependencies): Record<string, Act
           .execute(),
     },
     'erase-appointments': {
-      ...accountActionFields,
+      ...deletionActionDefaults,
       run: ({ tx, input }) => eraseUser(tx, input.userId, parts),
     },
   };
@@ -74,7 +76,7 @@ export async function eraseUser(
 
 const isIn =
   (table: 'erased_users' | 'booking_stops') =>
-  async (from: BookingReader, userId: number): Promise<boolean> =>
+  async (from: BookingDatabaseReader, userId: number): Promise<boolean> =>
     (await from.selectFrom(table).select('user_id').where('user_id', '=', userId).execute()).length > 0;
 
 export const isUserErased = isIn('erased_users');

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
-import { slotAt, slotsOn, WorkingHoursConfig } from './hours.ts';
+import { appointmentSlotStartingAt, appointmentSlotsOnDate, WorkingHoursConfig } from './hours.ts';
 
 const sundays = (time_zone, ...sun) => ({ time_zone, slot_minutes: 60, price: 15, week: { sun } });
 const starts = (hours, date) =>
-  slotsOn(hours, date).map(({ startsAtMs }) => new Date(startsAtMs).toISOString().slice(11, 16));
+  appointmentSlotsOnDate(hours, date).map(({ startsAtMs }) =>
+    new Date(startsAtMs).toISOString().slice(11, 16),
+  );
 
 it.each([
   ['Europe/Berlin', '2027-03-21', 24, '23:00'],
@@ -17,8 +19,11 @@ it.each([
 ])('a whole day in %s on %s has %i hours from %s UTC', (zone, date, count, first) => {
   const hours = sundays(zone, ['00:00', '24:00']);
   expect([starts(hours, date).length, starts(hours, date)[0]]).toEqual([count, first]);
-  for (const slot of slotsOn(hours, date)) {
-    expect([slotAt(hours, slot.startsAtMs), slotAt(hours, slot.startsAtMs + 1)]).toEqual([slot, undefined]);
+  for (const slot of appointmentSlotsOnDate(hours, date)) {
+    expect([
+      appointmentSlotStartingAt(hours, slot.startsAtMs),
+      appointmentSlotStartingAt(hours, slot.startsAtMs + 1),
+    ]).toEqual([slot, undefined]);
   }
 });
 

@@ -32,7 +32,7 @@ export interface AppointmentSlot {
  * Returns the slots of a date, `2027-03-28`, in order. Each lasts `slot_minutes` of elapsed time, so a range
  * that spans a daylight saving change has fewer or more of them.
  */
-export function slotsOn(
+export function appointmentSlotsOnDate(
   { time_zone: zone, slot_minutes: minutes, week }: WorkingHoursConfig,
   date: string,
 ): AppointmentSlot[] {
@@ -47,9 +47,12 @@ export function slotsOn(
   return slots.sort((one, other) => one.startsAtMs - other.startsAtMs);
 }
 
-export function slotAt(hours: WorkingHoursConfig, atMs: number): AppointmentSlot | undefined {
+export function appointmentSlotStartingAt(
+  hours: WorkingHoursConfig,
+  atMs: number,
+): AppointmentSlot | undefined {
   const date = wallTimeOf(hours.time_zone, atMs).split(' ')[0] as string;
-  return slotsOn(hours, date).find(({ startsAtMs }) => startsAtMs === atMs);
+  return appointmentSlotsOnDate(hours, date).find(({ startsAtMs }) => startsAtMs === atMs);
 }
 
 /** Formats an instant as local time in the zone, such as `2027-03-28 09:30`. */

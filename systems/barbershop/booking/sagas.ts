@@ -2,7 +2,7 @@ import { defineSaga, HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import type { TransactionClients } from 'holdfast/transactions';
 import { z } from 'zod';
-import type { Notice } from '../chat/notices.ts';
+import type { SystemChatMessage } from '../chat/notices.ts';
 import {
   type Appointment,
   type BookingTransaction,
@@ -10,7 +10,7 @@ import {
   setAppointmentState,
 } from './appointments.ts';
 import { wallTimeOf } from './hours.ts';
-import type { Tables } from './schema.ts';
+import type { BookingTables } from './schema.ts';
 import { type AppointmentState, appointmentStates } from './states.ts';
 
 const Booking = z.object({
@@ -27,7 +27,7 @@ const inChat = { service: 'chat', action: 'post-notice', attemptsMax: Number.POS
 
 /** Commits if the barber confirms, and is aborted otherwise. */
 const booking = defineSaga('booking', Booking)
-  .using<ServiceContext<Tables>>()
+  .using<ServiceContext<BookingTables>>()
   // The database transaction that starts the saga has already reserved the slot, so this step only needs a
   // compensation.
   .local('hold', { run() {}, compensate: ({ tx, input }) => release(tx, input.id, 'cancelled') })
@@ -48,10 +48,10 @@ const booking = defineSaga('booking', Booking)
   });
 
 /** Posts a notice after the booking saga has ended. */
-const notice = defineSaga<Notice>('booking-notice').remote('post', inChat);
+const notice = defineSaga<SystemChatMessage>('booking-notice').remote('post', inChat);
 
 export const bookingSagas = { booking, notice };
-export type Sagas = TransactionClients<typeof bookingSagas>;
+export type BookingSagaClients = TransactionClients<typeof bookingSagas>;
 
 /** Frees the slot unless the barber has replied meanwhile. Returns what became of the request. */
 async function release(
@@ -73,7 +73,7 @@ export function appointmentNoticeOf(
     timeZone,
   }: Pick<Appointment, 'customerId' | 'employeeId' | 'startsAtMs' | 'timeZone'>,
   state: AppointmentState | 'reminder',
-): Notice {
+): SystemChatMessage {
   return {
     customerId,
     employeeId,

@@ -1,7 +1,7 @@
 import type { Generated, Migrations } from 'holdfast';
 import type { AppointmentState } from './states.ts';
 
-export interface Tables {
+export interface BookingTables {
   working_hours: { employee_id: number; hours: string };
   appointments: {
     id: Generated<number>;
@@ -19,7 +19,7 @@ export interface Tables {
 }
 
 /** Each entry advances the schema by one version. Released entries must not change. */
-export const migrations: Migrations<Tables> = [
+export const migrations: Migrations<BookingTables> = [
   [
     'CREATE TABLE working_hours (employee_id INTEGER PRIMARY KEY, hours TEXT NOT NULL)',
     `CREATE TABLE appointments (

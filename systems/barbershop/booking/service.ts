@@ -1,17 +1,17 @@
 import { implement, variable } from 'holdfast';
-import { userCheckClient } from '../chat/people.ts';
+import { createGrpcUserLookup } from '../chat/people.ts';
 import { BookingApi } from '../contracts/booking.ts';
 import { withPhaseLogging } from '../deletion/logged.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { UserDeleted } from '../events.ts';
-import { notAllowed, status } from '../responses.ts';
-import { type Caller, isAnonymous, openIdentityVerifier } from '../tokens.ts';
-import { UpgradeGate } from '../upgrade/gate.ts';
+import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
+import { type AuthenticatedCaller, isUnauthenticatedError, openIdentityVerifier } from '../tokens.ts';
+import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import type { Appointment } from './appointments.ts';
 import { BookingOperations } from './bookings.ts';
-import { deletionActions, eraseUser, isUserErased } from './deletion.ts';
+import { bookingDeletionActions, eraseUser, isUserErased } from './deletion.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
-import { exportRoutes } from './export.ts';
+import { addAppointmentExportRoutes } from './export.ts';
 import type { AppointmentSlot } from './hours.ts';
 import { limits } from './limits.ts';
 import { ReminderJob, sendReminder } from './reminders.ts';
@@ -41,8 +41,8 @@ export const booking = implement(BookingApi, {
   publishes: [AppointmentChanged, AppointmentErased],
   sagas: bookingSagas,
   start(context) {
-    const check = userCheckClient(context);
-    const identities = openIdentityVerifier<Caller>(context, {
+    const check = createGrpcUserLookup(context);
+    const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
       claimed: check,
       async holder(token, isDirect) {
         await context.guard.wait([userLockKey(token.id)]);
@@ -50,7 +50,12 @@ export const booking = implement(BookingApi, {
         return isDirect ? check(token.id) : token;
       },
     });
-    return { check, identities, gate: new UpgradeGate(context.discovery), clock: context.host.clock };
+    return {
+      check,
+      identities,
+      gate: new RollingUpgradeGate(context.discovery),
+      clock: context.host.clock,
+    };
   },
   stop({ identities, gate }) {
     identities.close();
@@ -58,7 +63,9 @@ export const booking = implement(BookingApi, {
   },
   authenticate: ({ headers }, { state: { identities } }) =>
     identities.identify(headers).catch((error: unknown) => {
-      throw identities.isLab && !headers.authorization && isAnonymous(error) ? notAllowed() : error;
+      throw identities.isLab && !headers.authorization && isUnauthenticatedError(error)
+        ? permissionDeniedError()
+        : error;
     }),
   authorize: {
     setHours: (user) => user.userType === 'employee',
@@ -104,10 +111,10 @@ export const booking = implement(BookingApi, {
       bookings.change(user.id, id, appointmentTransitions.noShow).then(shown),
     cancel: ({ id }, { bookings, user }) =>
       bookings.change(user.id, id, appointmentTransitions.cancel).then(shown),
-    status,
+    status: handleStatusRequest,
   },
   allow: { actions: ['gateway'] },
-  actions: ({ sagas, state, log }) => withPhaseLogging(deletionActions({ ...state, sagas }), log),
+  actions: ({ sagas, state, log }) => withPhaseLogging(bookingDeletionActions({ ...state, sagas }), log),
   jobs: {
     remind: {
       on: ReminderJob,
@@ -121,5 +128,5 @@ export const booking = implement(BookingApi, {
       handle: ({ payload }, { tx, sagas, state }) => eraseUser(tx, payload.userId, { ...state, sagas }),
     },
   },
-  http: exportRoutes,
+  http: addAppointmentExportRoutes,
 });

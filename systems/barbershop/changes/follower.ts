@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import type { ChangedUser } from './changed-user.ts';
 import { abortableSleep } from './pause.ts';
 
-export interface FollowerOptions {
+export interface UserChangeFollowerOptions {
   /** The name of the consumer, for the log. */
   readonly follower: string;
   /** The last change that the consumer already has. */
@@ -19,7 +19,7 @@ export interface FollowerOptions {
  * either side is down for a while.
  */
 export class UserChangeFollower {
-  readonly #following: FollowerOptions;
+  readonly #following: UserChangeFollowerOptions;
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
   readonly #closing = new AbortController();
   readonly #over: Promise<void>;
@@ -28,7 +28,7 @@ export class UserChangeFollower {
   #failures = 0;
   #turn = Promise.withResolvers<void>();
 
-  constructor(following: FollowerOptions, context: Pick<ServiceContext, 'host' | 'log'>) {
+  constructor(following: UserChangeFollowerOptions, context: Pick<ServiceContext, 'host' | 'log'>) {
     this.#following = following;
     this.#context = context;
     this.#after = following.after;

@@ -1,12 +1,12 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast';
-import { badCredentials, type IdentityVerifier } from '../tokens.ts';
-import { type Chat, type Chats, isMember } from './chats.ts';
+import { type IdentityVerifier, invalidCredentialsError } from '../tokens.ts';
+import { type Chat, type ChatRepository, isChatMember } from './chats.ts';
 import type { UserDirectory } from './people.ts';
 import type { ChatUser } from './person.ts';
 import type { WebSocketTickets } from './tickets.ts';
 
-export interface AdmittedMember {
+export interface AdmittedChatMember {
   readonly chat: Chat;
   readonly person: ChatUser;
   /** The client already has the messages up to this sequence number. */
@@ -15,8 +15,8 @@ export interface AdmittedMember {
   readonly isLive: boolean;
 }
 
-export interface AdmissionParts {
-  readonly chats: Chats;
+export interface ChatAdmissionDependencies {
+  readonly chats: ChatRepository;
   readonly tickets: WebSocketTickets;
   readonly people: UserDirectory;
   readonly identities: IdentityVerifier<ChatUser>;
@@ -24,17 +24,17 @@ export interface AdmissionParts {
 
 /** Admits a member of a chat, by token or by ticket. Rejects with the error to send to the client. */
 export async function admitChatMember(
-  parts: AdmissionParts,
+  parts: ChatAdmissionDependencies,
   identifier: string,
   query: URLSearchParams,
   headers: IncomingHttpHeaders,
-): Promise<AdmittedMember> {
+): Promise<AdmittedChatMember> {
   const ticket = query.get('ticket');
   const chat = await parts.chats.named(identifier);
   const person = await (ticket === null
     ? parts.identities.identify(headers)
     : holderOf(parts, ticket, chat, headers));
-  if (chat === undefined || !isMember(chat, person.id)) throw unauthorized();
+  if (chat === undefined || !isChatMember(chat, person.id)) throw unauthorized();
   const after = query.get('after');
   if (after !== null && !/^\d{1,10}$/.test(after)) {
     throw new HoldfastError('invalid_argument', 'after must be the seq of a message.');
@@ -45,16 +45,16 @@ export async function admitChatMember(
 
 /** Presenting a ticket consumes it, whatever the outcome. */
 async function holderOf(
-  { tickets, people }: AdmissionParts,
+  { tickets, people }: ChatAdmissionDependencies,
   ticket: string,
   chat: Chat | undefined,
   headers: IncomingHttpHeaders,
 ): Promise<ChatUser> {
   const holder = await tickets.redeem(ticket);
-  if (holder === undefined) throw badCredentials();
+  if (holder === undefined) throw invalidCredentialsError();
   if (holder.chatId !== chat?.id || !isOwnPage(headers)) throw unauthorized();
   const person = await people.inSession(holder.userId, holder.session);
-  if (person === undefined) throw badCredentials();
+  if (person === undefined) throw invalidCredentialsError();
   return person;
 }
 

@@ -2,16 +2,16 @@ import { type Database, sql } from 'holdfast';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { eraseUser } from './deletion.ts';
 import type { ChatUser } from './person.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 
 /**
  * The known user changes. They are in the database, so all instances share them, and a new instance resumes
  * from there.
  */
 export class UserChangeRepository {
-  readonly #database: Database<Tables>;
+  readonly #database: Database<ChatTables>;
 
-  constructor(database: Database<Tables>) {
+  constructor(database: Database<ChatTables>) {
     this.#database = database;
   }
 

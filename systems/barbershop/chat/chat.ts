@@ -6,32 +6,32 @@ import { userLockKey } from '../deletion/wire.ts';
 import { openIdentityVerifier } from '../tokens.ts';
 import { withDuplicatedMessages } from './broken.ts';
 import { UserChangeRepository } from './changed-users.ts';
-import { Chats } from './chats.ts';
+import { ChatRepository } from './chats.ts';
 import { ChatMemberHandler } from './conversations.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { MessageWriteBatcher } from './inbox.ts';
 import { MessageRepository } from './messages.ts';
 import { listChatOverviews } from './overviews.ts';
 import { ChatPeerLinks } from './peers.ts';
-import { UserDirectory, userCheckClient } from './people.ts';
+import { createGrpcUserLookup, UserDirectory } from './people.ts';
 import type { ChatUser } from './person.ts';
 import { PresenceTracker } from './presence.ts';
-import { ReadMarks } from './read-marks.ts';
+import { ReadReceiptStore } from './read-marks.ts';
 import { ChatRoomRegistry } from './rooms.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 import { SessionChecker } from './sessions.ts';
 import { ChatSocketServer } from './sockets.ts';
 import { WebSocketTickets } from './tickets.ts';
 import { openUserCache } from './user-cache/user-cache.ts';
 import { followUserChanges } from './user-changes.ts';
-import { readMarkFrame } from './wire.ts';
+import { readReceiptFrame } from './wire.ts';
 
-export type ChatStartContext = ServiceContext<Tables> & { readonly guard: Guard<Tables> };
+export type ChatStartContext = ServiceContext<ChatTables> & { readonly guard: Guard<ChatTables> };
 
 /** The components of an instance. */
-export type ChatParts = Awaited<ReturnType<typeof openChat>>;
+export type ChatComponents = Awaited<ReturnType<typeof createChatComponents>>;
 
-export async function openChat(context: ChatStartContext, environment: ChatEnvironment) {
+export async function createChatComponents(context: ChatStartContext, environment: ChatEnvironment) {
   const { host, database, guard } = context;
   // This comes first because it throws if AUTH is invalid.
   const identities = openIdentityVerifier(context, {
@@ -40,7 +40,7 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
       isDirect ? people.fetchOrFind(id) : people.inSession(id, session),
   });
 
-  const chats = new Chats(database, host.random, guard);
+  const chats = new ChatRepository(database, host.random, guard);
   const tickets = new WebSocketTickets(database, host);
   const messages = new MessageRepository(database, host.clock, guard);
   const rooms = new ChatRoomRegistry(messages, context);
@@ -48,8 +48,8 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
 
   const ownShard = new MemoryShard(host.clock);
   const peers: ChatPeerLinks = new ChatPeerLinks(environment, { rooms, presence, ownShard }, context);
-  const readMarks = new ReadMarks(database, ({ chat, userId, seq }) =>
-    peers.broadcastLive(chat.id, readMarkFrame(userId, seq)),
+  const readMarks = new ReadReceiptStore(database, ({ chat, userId, seq }) =>
+    peers.broadcastLive(chat.id, readReceiptFrame(userId, seq)),
   );
   const inbox = new MessageWriteBatcher(messages, host.clock, (chatId, stored) =>
     peers.announce(chatId, stored),
@@ -62,7 +62,7 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
     return changedUsers.isCurrent(person);
   };
   const userCache = await openUserCache(place, { isCurrent }, context);
-  const people: UserDirectory = new UserDirectory(userCheckClient(context), userCache);
+  const people: UserDirectory = new UserDirectory(createGrpcUserLookup(context), userCache);
 
   const sessions = new SessionChecker(changedUsers);
   let userChanges: UserChangeFollower | undefined;

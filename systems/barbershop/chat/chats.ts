@@ -5,7 +5,7 @@ import { withoutDeletionGuard } from '../deletion/unguarded.ts';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { ChatDeleted, ChatErased, ChatStarted } from '../events.ts';
 import { limits } from './limits.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 
 export interface Chat {
   readonly id: number;
@@ -34,12 +34,12 @@ export const chatColumns = [
  * The chats in the database, except hidden ones. Each call first waits for the outcome of any prepared
  * transaction that deletes a member.
  */
-export class Chats {
-  readonly #database: Database<Tables>;
+export class ChatRepository {
+  readonly #database: Database<ChatTables>;
   readonly #random: Random;
-  readonly #guard: Guard<Tables>;
+  readonly #guard: Guard<ChatTables>;
 
-  constructor(database: Database<Tables>, random: Random, guard = withoutDeletionGuard(database)) {
+  constructor(database: Database<ChatTables>, random: Random, guard = withoutDeletionGuard(database)) {
     this.#database = database;
     this.#random = random;
     this.#guard = guard;
@@ -71,7 +71,7 @@ export class Chats {
   /** Lists the chats of all users, or of one user, in id order, starting after the given id. */
   list(after: number, userId?: number): Promise<readonly Chat[]> {
     const all = this.#all().where('id', '>', after).orderBy('id').limit(limits.chatsListedMax);
-    return this.#read(userId === undefined ? all : all.where(hasMember(userId)));
+    return this.#read(userId === undefined ? all : all.where(chatHasMemberSql(userId)));
   }
 
   /** Removes the chat with its messages and tickets. Returns false if there was none. */
@@ -93,7 +93,7 @@ export class Chats {
 
 /** Returns undefined if a member is gone. `tx` must be serializable, like those that erase users. */
 export async function addChat(
-  tx: Transaction<Tables>,
+  tx: Transaction<ChatTables>,
   { customerId, employeeId }: Pick<Chat, 'customerId' | 'employeeId'>,
   random: Random,
 ): Promise<Chat | undefined> {
@@ -118,7 +118,7 @@ export async function addChat(
   throw new HoldfastError('unavailable', 'No identifier is free for a new chat: try again.');
 }
 
-export async function removeChat(tx: Transaction<Tables>, id: number): Promise<boolean> {
+export async function removeChat(tx: Transaction<ChatTables>, id: number): Promise<boolean> {
   // Delete the chat's row first, so that its row lock waits for any transaction that is adding a message.
   const chat = await tx.deleteFrom('chats').where('id', '=', id).returning(chatColumns).executeTakeFirst();
   const rows = await tx
@@ -146,9 +146,9 @@ export async function removeChat(tx: Transaction<Tables>, id: number): Promise<b
 export const isChatVisibleSql = sql<boolean>`NOT EXISTS (
   SELECT 1 FROM hidden_users WHERE hidden_users.user_id IN (customer_id, employee_id))`;
 
-/** `isMember` as a condition on the table of chats. */
-export const hasMember = (userId: number) =>
+/** `isChatMember` as a condition on the table of chats. */
+export const chatHasMemberSql = (userId: number) =>
   sql<boolean>`(customer_id = ${userId} OR employee_id = ${userId})`;
 
-export const isMember = ({ customerId, employeeId }: Chat, userId: number): boolean =>
+export const isChatMember = ({ customerId, employeeId }: Chat, userId: number): boolean =>
   customerId === userId || employeeId === userId;

@@ -1,7 +1,7 @@
 import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import type { WebSocket } from 'ws';
-import type { AdmittedMember } from './admission.ts';
+import type { AdmittedChatMember } from './admission.ts';
 import { FrameRateLimiter } from './core/allowance.ts';
 import { type ClientFrame, readClientFrame } from './core/client-frame.ts';
 import type { MessageWriteBatcher } from './inbox.ts';
@@ -10,14 +10,14 @@ import { ChatMemberConnection, type ChatSocketConnection } from './member.ts';
 import type { ChatPeerLinks } from './peers.ts';
 import type { ChatUser } from './person.ts';
 import type { PresenceTracker } from './presence.ts';
-import type { ReadMarks } from './read-marks.ts';
+import type { ReadReceiptStore } from './read-marks.ts';
 import type { ChatRoomRegistry } from './rooms.ts';
 import type { SessionChecker } from './sessions.ts';
-import { closeCode, errorFrame, messageFrame, readMarkFrame, typingFrame } from './wire.ts';
+import { errorFrame, messageFrame, readReceiptFrame, typingFrame, webSocketCloseCodes } from './wire.ts';
 
-export interface ConversationParts {
+export interface ChatMemberHandlerDependencies {
   readonly inbox: MessageWriteBatcher;
-  readonly readMarks: ReadMarks;
+  readonly readMarks: ReadReceiptStore;
   readonly rooms: ChatRoomRegistry;
   readonly presence: PresenceTracker;
   readonly peers: ChatPeerLinks;
@@ -25,7 +25,7 @@ export interface ConversationParts {
 }
 
 /** A member's connection and its user. */
-interface Speaker extends Pick<AdmittedMember, 'chat'> {
+interface Speaker extends Pick<AdmittedChatMember, 'chat'> {
   readonly member: ChatMemberConnection;
   /** The display name, such as `John D.` */
   readonly author: string;
@@ -34,22 +34,25 @@ interface Speaker extends Pick<AdmittedMember, 'chat'> {
 
 /** Handles members that join, send messages and leave. */
 export class ChatMemberHandler {
-  readonly #parts: ConversationParts;
+  readonly #parts: ChatMemberHandlerDependencies;
   readonly #context: Pick<ServiceContext, 'host' | 'log' | 'handleMessage'>;
 
-  constructor(parts: ConversationParts, context: Pick<ServiceContext, 'host' | 'log' | 'handleMessage'>) {
+  constructor(
+    parts: ChatMemberHandlerDependencies,
+    context: Pick<ServiceContext, 'host' | 'log' | 'handleMessage'>,
+  ) {
     this.#parts = parts;
     this.#context = context;
   }
 
-  join(connection: ChatSocketConnection, admitted: AdmittedMember): void {
+  join(connection: ChatSocketConnection, admitted: AdmittedChatMember): void {
     const { socket } = connection;
     const { rooms, presence, peers, sessions } = this.#parts;
     const { chat, person } = admitted;
     const member = this.#memberAt(connection, admitted);
     const speaker: Speaker = { chat, member, author: shortNameOf(person), typedAtMs: -Infinity };
     const forget = sessions.add(person, () =>
-      member.close(closeCode.refused, 'Invalid auth. credentials.'),
+      member.close(webSocketCloseCodes.refused, 'Invalid auth. credentials.'),
     );
     this.#listen(socket, speaker);
     socket.on('close', () => {
@@ -67,7 +70,7 @@ export class ChatMemberHandler {
 
   #memberAt(
     connection: ChatSocketConnection,
-    { chat, person, seq, isLive }: AdmittedMember,
+    { chat, person, seq, isLive }: AdmittedChatMember,
   ): ChatMemberConnection {
     const { rooms, presence } = this.#parts;
     return new ChatMemberConnection({
@@ -95,7 +98,7 @@ export class ChatMemberHandler {
       // With the default `binaryType`, the data is a single buffer.
       const frame = readClientFrame(data as Buffer, isBinary, member.isLive);
       const id = 'id' in frame ? frame.id : undefined;
-      if (verdict === 'spent') member.close(closeCode.flood, 'Too many messages.');
+      if (verdict === 'spent') member.close(webSocketCloseCodes.flood, 'Too many messages.');
       else if (verdict === 'refused') member.say(errorFrame('Too many messages: wait a moment.', id));
       else {
         const take = (): Promise<void> => this.#take(speaker, frame);
@@ -120,7 +123,7 @@ export class ChatMemberHandler {
     const verdict = await this.#parts.inbox.post(post);
     if (verdict.kind === 'gone') {
       member.say(errorFrame('This chat was deleted.', id));
-      member.close(closeCode.chatDeleted, 'This chat was deleted.');
+      member.close(webSocketCloseCodes.chatDeleted, 'This chat was deleted.');
     }
     // A message after the member's starting point reaches it through normal delivery.
     if (verdict.kind === 'known' && verdict.message.seq <= member.firstSeq) {
@@ -148,8 +151,8 @@ export class ChatMemberHandler {
 
 /** Sends the read marks from before the member joined. Later ones arrive as live events. */
 function sendReadMarks({ chat, member }: Speaker): void {
-  if (chat.customerRead > 0) member.say(readMarkFrame(chat.customerId, chat.customerRead));
-  if (chat.employeeRead > 0) member.say(readMarkFrame(chat.employeeId, chat.employeeRead));
+  if (chat.customerRead > 0) member.say(readReceiptFrame(chat.customerId, chat.customerRead));
+  if (chat.employeeRead > 0) member.say(readReceiptFrame(chat.employeeId, chat.employeeRead));
 }
 
 const shortNameOf = ({ firstName, lastName }: ChatUser): string =>

@@ -1,17 +1,17 @@
 import { sql, type Transaction } from 'holdfast';
 import type { Action, ActionContext } from 'holdfast/transactions';
-import { accountActionFields, type UserDeletion } from '../deletion/wire.ts';
-import { hasMember, removeChat } from './chats.ts';
-import type { Tables } from './schema.ts';
+import { deletionActionDefaults, type UserDeletion } from '../deletion/wire.ts';
+import { chatHasMemberSql, removeChat } from './chats.ts';
+import type { ChatTables } from './schema.ts';
 
-type Context = ActionContext<UserDeletion, Tables>;
+type Context = ActionContext<UserDeletion, ChatTables>;
 
 /** The chat service's actions for both kinds of account deletion. `end` closes the connections to a chat. */
-export function deletionActions(
+export function chatDeletionActions(
   end: (chatId: number) => void,
-): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<UserDeletion, Tables>> {
+): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<UserDeletion, ChatTables>> {
   const common = {
-    ...accountActionFields,
+    ...deletionActionDefaults,
     after({ result, phase }: Pick<Context, 'result'> & { readonly phase: string }): void {
       if (phase !== 'compensate') for (const chatId of result as number[]) end(chatId);
     },
@@ -42,7 +42,7 @@ export function deletionActions(
  * Removes the user's chats and returns their ids. It leaves a tombstone, which is checked when a chat is
  * created and by the user cache.
  */
-export async function eraseUser(tx: Transaction<Tables>, userId: number): Promise<number[]> {
+export async function eraseUser(tx: Transaction<ChatTables>, userId: number): Promise<number[]> {
   // `at_ms` is the cursor into authen's user changes, so this write must not advance it.
   await sql`INSERT INTO changed_users (user_id, session, at_ms) VALUES (${userId}, NULL, 0)
     ON CONFLICT (user_id) DO UPDATE SET session = NULL`.execute(tx);
@@ -52,5 +52,5 @@ export async function eraseUser(tx: Transaction<Tables>, userId: number): Promis
   return chatIds;
 }
 
-const chatIdsOf = async (tx: Transaction<Tables>, userId: number): Promise<number[]> =>
-  (await tx.selectFrom('chats').select('id').where(hasMember(userId)).execute()).map(({ id }) => id);
+const chatIdsOf = async (tx: Transaction<ChatTables>, userId: number): Promise<number[]> =>
+  (await tx.selectFrom('chats').select('id').where(chatHasMemberSql(userId)).execute()).map(({ id }) => id);

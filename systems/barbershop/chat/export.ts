@@ -1,15 +1,15 @@
 import type { FastifyInstance } from 'fastify';
 import { type Selectable, sql } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import { exportRoute } from '../analytics/export-route.ts';
-import type { Tables } from './schema.ts';
+import { addTableExportRoute } from '../analytics/export-route.ts';
+import type { ChatTables } from './schema.ts';
 
 /** Exports chats and message metadata for the warehouse's backfill. Notices, from user 0, are omitted. */
-export function exportRoutes(app: FastifyInstance, context: ServiceContext<Tables>): void {
-  exportRoute(app, context, {
+export function addChatExportRoutes(app: FastifyInstance, context: ServiceContext<ChatTables>): void {
+  addTableExportRoute(app, context, {
     name: 'chats',
     idsFrom: 'chats',
-    select: ([id]) => sql<Selectable<Tables['chats']> & { at_ms: number | null }>`
+    select: ([id]) => sql<Selectable<ChatTables['chats']> & { at_ms: number | null }>`
       SELECT id, customer_id, employee_id,
         (SELECT at_ms FROM messages WHERE chat_id = chats.id AND seq = 1) AS at_ms
       FROM chats WHERE id > ${id} ORDER BY id`,
@@ -21,10 +21,10 @@ export function exportRoutes(app: FastifyInstance, context: ServiceContext<Table
       row.at_ms ?? Math.floor(context.host.clock.wallMs()),
     ],
   });
-  exportRoute(app, context, {
+  addTableExportRoute(app, context, {
     name: 'messages',
     idsFrom: 'chats',
-    select: ([id, seq]) => sql<Tables['messages']>`
+    select: ([id, seq]) => sql<ChatTables['messages']>`
       SELECT chat_id, seq, user_id, at_ms FROM messages
       WHERE (chat_id, seq) > (${id}, ${seq}) AND user_id <> 0 ORDER BY chat_id, seq`,
     toRow: (row) => [row.chat_id, row.seq, row.user_id, row.at_ms],

@@ -1,26 +1,26 @@
 import { ApiError } from 'holdfast';
 import type { AuthenticationRequest, Handlers, OperationRequest } from 'holdfast/api';
 import type { ChatApi } from '../contracts/chat.ts';
-import { notAllowed, ownAddressOf, status } from '../responses.ts';
-import { type Caller, isAnonymous, labModeCaller } from '../tokens.ts';
-import type { ChatParts } from './chat.ts';
-import { type Chat, isMember } from './chats.ts';
+import { handleStatusRequest, ownAddressOf, permissionDeniedError } from '../responses.ts';
+import { type AuthenticatedCaller, isUnauthenticatedError, labModeCaller } from '../tokens.ts';
+import type { ChatComponents } from './chat.ts';
+import { type Chat, isChatMember } from './chats.ts';
 
-type Context = { readonly name: string; readonly state: ChatParts };
+type Context = { readonly name: string; readonly state: ChatComponents };
 
 const openInLab = ['all', 'connect', 'remove'];
 
 export async function authenticate(
   { headers, operation }: AuthenticationRequest,
   { state: { identities } }: Context,
-): Promise<Caller> {
+): Promise<AuthenticatedCaller> {
   if (identities.isLab && openInLab.includes(operation.name)) return labModeCaller;
   return identities.identify(headers).catch((error: unknown) => {
-    throw identities.isLab && isAnonymous(error) ? notAllowed() : error;
+    throw identities.isLab && isUnauthenticatedError(error) ? permissionDeniedError() : error;
   });
 }
 
-export const handlers: Handlers<typeof ChatApi, Context, unknown, Caller> = {
+export const chatApiHandlers: Handlers<typeof ChatApi, Context, unknown, AuthenticatedCaller> = {
   async start({ employee_id: id }, { state: { people, chats }, user, request, fail }) {
     // Bypasses the cache, so that no chat is started with a deleted user.
     const employee = await people.fetch(id);
@@ -34,7 +34,9 @@ export const handlers: Handlers<typeof ChatApi, Context, unknown, Caller> = {
   all: async ({ after }, { state }) => (await state.chats.list(after)).map(shown),
   async connect({ id }, { state, user, request }) {
     const chat = await state.chats.find(id);
-    return chat && (user === labModeCaller || isMember(chat, user.id)) ? [connectionTo(chat, request)] : [];
+    return chat && (user === labModeCaller || isChatMember(chat, user.id))
+      ? [connectionTo(chat, request)]
+      : [];
   },
   async ticket({ id }, { state, user, response }) {
     const { id: chatId } = await chatOf(user, id, state);
@@ -62,13 +64,13 @@ export const handlers: Handlers<typeof ChatApi, Context, unknown, Caller> = {
   async markRead({ id, seq }, { state, user }) {
     await state.readMarks.set({ chat: await chatOf(user, id, state), userId: user.id, seq });
   },
-  status,
+  status: handleStatusRequest,
 };
 
 /** The existence of a chat is not revealed to a non-member. */
-async function chatOf(user: Caller, id: number, { chats }: ChatParts): Promise<Chat> {
+async function chatOf(user: AuthenticatedCaller, id: number, { chats }: ChatComponents): Promise<Chat> {
   const chat = await chats.find(id);
-  if (chat === undefined || !isMember(chat, user.id)) throw noSuchChat();
+  if (chat === undefined || !isChatMember(chat, user.id)) throw noSuchChat();
   return chat;
 }
 

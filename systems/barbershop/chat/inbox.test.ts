@@ -6,11 +6,11 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { chatEvents } from '../events.ts';
 import { MessageWriteBatcher } from './inbox.ts';
 import { MessageRepository } from './messages.ts';
-import { migrations, type Tables } from './schema.ts';
+import { type ChatTables, migrations } from './schema.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const { clock } = host;
-let database: Database<Tables>;
+let database: Database<ChatTables>;
 
 beforeEach(async () => {
   database = await openDatabase({ file: ':memory:' }, { host, schema: { owner: 'chat', migrations } });

@@ -8,7 +8,7 @@ import {
   type PostedMessage,
   type StoreMessageOutcome,
 } from './messages.ts';
-import { MessageWritePacer } from './pace.ts';
+import { MessageBatchDelay } from './pace.ts';
 
 interface Waiting {
   readonly post: PostedMessage;
@@ -20,7 +20,7 @@ interface Waiting {
  * Called after messages are stored. An empty list means that the chat may have new messages, which must be
  * read from the database.
  */
-export type OnStored = (chatId: number, messages: readonly Message[]) => void;
+export type MessagesStoredCallback = (chatId: number, messages: readonly Message[]) => void;
 
 /**
  * Batches messages into the database (group commit). Those that arrive during a write share the next
@@ -29,8 +29,8 @@ export type OnStored = (chatId: number, messages: readonly Message[]) => void;
 export class MessageWriteBatcher {
   readonly #messages: MessageRepository;
   /** Called for each chat with new messages, once per stored batch. */
-  readonly #onStored: OnStored;
-  readonly #pace: MessageWritePacer;
+  readonly #onStored: MessagesStoredCallback;
+  readonly #pace: MessageBatchDelay;
   readonly #waiting: Waiting[] = [];
   /** The write loop, which runs while messages are waiting. */
   #storing: Promise<void> | undefined;
@@ -39,9 +39,9 @@ export class MessageWriteBatcher {
    */
   readonly #held = new Map<number, Waiting[]>();
 
-  constructor(messages: MessageRepository, clock: Clock, onStored: OnStored) {
+  constructor(messages: MessageRepository, clock: Clock, onStored: MessagesStoredCallback) {
     this.#messages = messages;
-    this.#pace = new MessageWritePacer(clock);
+    this.#pace = new MessageBatchDelay(clock);
     this.#onStored = onStored;
   }
 

@@ -2,7 +2,7 @@ import type { Clock, Timer } from 'holdfast/host';
 import { WebSocket } from 'ws';
 import type { EncodedMessageBatch } from './batch.ts';
 import { limits } from './limits.ts';
-import { closeCode } from './wire.ts';
+import { webSocketCloseCodes } from './wire.ts';
 
 export interface ChatSocketConnection {
   readonly socket: WebSocket;
@@ -101,7 +101,7 @@ export class ChatMemberConnection {
     const { socket, clock, onTooSlow } = this.#options;
     if (socket.bufferedAmount <= limits.bufferedBytesMax) return;
     this.#stalled = clock.setTimer(limits.stalledMs, () => {
-      this.close(closeCode.tooSlow, 'Too slow: come back with after.');
+      this.close(webSocketCloseCodes.tooSlow, 'Too slow: come back with after.');
       onTooSlow();
     });
   }

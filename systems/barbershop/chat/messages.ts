@@ -5,7 +5,7 @@ import { withoutDeletionGuard } from '../deletion/unguarded.ts';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { MessageSent } from '../events.ts';
 import { type Chat, chatColumns, isChatVisibleSql } from './chats.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 
 /** A message that a member has sent. */
 export interface PostedMessage {
@@ -34,16 +34,16 @@ export type StoreMessageOutcome =
   /** The chat was deleted or hidden. */
   | { readonly kind: 'gone' };
 
-type Tx = Transaction<Tables>;
-type Row = Selectable<Tables['messages']>;
+type Tx = Transaction<ChatTables>;
+type Row = Selectable<ChatTables['messages']>;
 
 /** The messages in the database, which gives each its position. */
 export class MessageRepository {
-  readonly #database: Database<Tables>;
+  readonly #database: Database<ChatTables>;
   readonly #clock: Clock;
-  readonly #guard: Guard<Tables>;
+  readonly #guard: Guard<ChatTables>;
 
-  constructor(database: Database<Tables>, clock: Clock, guard = withoutDeletionGuard(database)) {
+  constructor(database: Database<ChatTables>, clock: Clock, guard = withoutDeletionGuard(database)) {
     this.#guard = guard;
     this.#database = database;
     this.#clock = clock;

@@ -3,10 +3,10 @@ import type { Action } from 'holdfast/transactions';
 import { z } from 'zod';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { addChat } from './chats.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 
-export const Notice = z.object({ customerId: z.int(), employeeId: z.int(), text: z.string() });
-export type Notice = z.infer<typeof Notice>;
+export const SystemChatMessage = z.object({ customerId: z.int(), employeeId: z.int(), text: z.string() });
+export type SystemChatMessage = z.infer<typeof SystemChatMessage>;
 
 /** No user has this id. */
 const sender = { user_id: 0, author: 'Barbershop' };
@@ -15,12 +15,12 @@ const sender = { user_id: 0, author: 'Barbershop' };
  * Posts a message of the barbershop itself in the latest chat of two users, and starts one if there is none.
  * It publishes no `MessageSent`, which is for what people type.
  */
-export function noticeAction(
+export function postSystemMessageAction(
   { clock, random }: Host,
   announce: (chatId: number) => void,
-): Action<Notice, Tables> {
+): Action<SystemChatMessage, ChatTables> {
   return {
-    input: Notice,
+    input: SystemChatMessage,
     keys: chatMemberLockKeys,
     async run({ tx, input: { customerId, employeeId, text } }) {
       const latest = await tx

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { newSqlite } from 'holdfast/database/testing';
 import { fullDiskAcceptance } from './testing/full-disk-acceptance.ts';
-import { outageAcceptance } from './testing/outage-acceptance.ts';
+import { databaseOutageAcceptance } from './testing/outage-acceptance.ts';
 
 const holdLock = `
   const { DatabaseSync } = require('node:sqlite');
@@ -11,7 +11,7 @@ const holdLock = `
   console.log('locked');
   process.stdin.resume();`;
 
-outageAcceptance('a SQLite file that another process has locked', newSqlite, async ({ env }) => {
+databaseOutageAcceptance('a SQLite file that another process has locked', newSqlite, async ({ env }) => {
   // The child exits with this process, because its standard input then closes.
   const holder = spawn(process.execPath, ['-e', holdLock, String(env.DATABASE_FILE)]);
   await once(holder.stdout, 'data');

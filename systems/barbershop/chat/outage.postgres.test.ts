@@ -1,7 +1,7 @@
 import { newPostgres, PostgresCluster } from 'holdfast/database/testing/postgres';
 import pg from 'pg';
 import { fullDiskAcceptance } from './testing/full-disk-acceptance.ts';
-import { type Outage, outageAcceptance } from './testing/outage-acceptance.ts';
+import { databaseOutageAcceptance, type StartDatabaseOutage } from './testing/outage-acceptance.ts';
 
 async function connected(url: string): Promise<pg.Client> {
   const client = new pg.Client({ connectionString: url });
@@ -10,7 +10,7 @@ async function connected(url: string): Promise<pg.Client> {
 }
 
 /** The chat's sequence number advances, and then the message insert blocks. */
-const lockMessages: Outage = async ({ env }) => {
+const lockMessages: StartDatabaseOutage = async ({ env }) => {
   const client = await connected(String(env.DATABASE_URL));
   await client.query('BEGIN');
   await client.query('LOCK TABLE messages IN EXCLUSIVE MODE');
@@ -18,7 +18,7 @@ const lockMessages: Outage = async ({ env }) => {
 };
 
 /** Treats this database's clients as a stopping server would, without affecting other databases. */
-const stopServer: Outage = async ({ env }) => {
+const stopServer: StartDatabaseOutage = async ({ env }) => {
   const url = new URL(String(env.DATABASE_URL));
   const name = url.pathname.slice(1);
   url.pathname = '/postgres';
@@ -31,6 +31,6 @@ const stopServer: Outage = async ({ env }) => {
   };
 };
 
-outageAcceptance('a PostgreSQL table that somebody has locked', newPostgres, lockMessages);
-outageAcceptance('a PostgreSQL server that has stopped', newPostgres, stopServer);
+databaseOutageAcceptance('a PostgreSQL table that somebody has locked', newPostgres, lockMessages);
+databaseOutageAcceptance('a PostgreSQL server that has stopped', newPostgres, stopServer);
 fullDiskAcceptance('PostgreSQL', (tablesFolder) => PostgresCluster.start({ replicas: 0, tablesFolder }));

@@ -1,11 +1,11 @@
 import { type Database, sql } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
-import { type Chat, chatColumns, hasMember, isChatVisibleSql } from './chats.ts';
+import { type Chat, chatColumns, chatHasMemberSql, isChatVisibleSql } from './chats.ts';
 import { limits } from './limits.ts';
 import type { UserDirectory } from './people.ts';
 import type { ChatUser } from './person.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 
 /** A chat as one of its members sees it in a list. */
 export interface ChatListEntry {
@@ -20,7 +20,11 @@ export interface ChatListEntry {
 
 /** Lists a user's chats from `offset` on, most recent message first. */
 export async function listChatOverviews(
-  { database, people, guard }: { database: Database<Tables>; people: UserDirectory; guard: Guard<Tables> },
+  {
+    database,
+    people,
+    guard,
+  }: { database: Database<ChatTables>; people: UserDirectory; guard: Guard<ChatTables> },
   userId: number,
   offset: number,
 ): Promise<readonly ChatListEntry[]> {
@@ -29,7 +33,7 @@ export async function listChatOverviews(
   const shown = database
     .selectFrom('chats')
     .selectAll()
-    .where(hasMember(userId))
+    .where(chatHasMemberSql(userId))
     .where(isChatVisibleSql)
     .orderBy('last_at_ms', 'desc')
     .orderBy('id', 'desc')

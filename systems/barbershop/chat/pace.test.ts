@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { limits } from './limits.ts';
-import { MessageWritePacer } from './pace.ts';
+import { MessageBatchDelay } from './pace.ts';
 
 it('waits between writes only while many messages arrive and few are waiting', async () => {
   const waits = [];
@@ -9,7 +9,7 @@ it('waits between writes only while many messages arrive and few are waiting', a
     waits.push(delayMs);
     fire();
   };
-  const pace = new MessageWritePacer({ nowMs: () => nowMs, setTimer });
+  const pace = new MessageBatchDelay({ nowMs: () => nowMs, setTimer });
   const waitsAfter = async (arrivalCount, waitingCount) => {
     for (let index = 0; index < arrivalCount; index++) pace.arrived();
     await pace.nextWrite(waitingCount);

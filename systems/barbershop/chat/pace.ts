@@ -3,7 +3,7 @@ import { after, type Clock } from 'holdfast/host';
 import { limits } from './limits.ts';
 
 /** Under high load, delays each write briefly so that more messages join the batch. */
-export class MessageWritePacer {
+export class MessageBatchDelay {
   readonly #clock: Clock;
   #windowStartMs = Number.NEGATIVE_INFINITY;
   #arrivalCount = 0;

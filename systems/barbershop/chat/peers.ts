@@ -10,7 +10,12 @@ import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
 import type { PresenceTracker } from './presence.ts';
 import type { ChatRoomRegistry } from './rooms.ts';
-import { decodePeerNotice, encodePeerNotice, noticeFrame, peerMessageKinds } from './wire.ts';
+import {
+  decodeChatPeerNotification,
+  encodeChatPeerNotification,
+  joinOrLeaveFrame,
+  peerMessageKinds,
+} from './wire.ts';
 
 /** The only kind of request on these links. */
 const cacheRequest = 1;
@@ -86,7 +91,7 @@ export class ChatPeerLinks {
         },
         drained: (link) => {
           if (this.#behind.delete(link))
-            this.#send(link, peerMessageKinds.missed, encodePeerNotice({ chat: 0 }));
+            this.#send(link, peerMessageKinds.missed, encodeChatPeerNotification({ chat: 0 }));
           presence.send(link);
         },
       },
@@ -128,12 +133,15 @@ export class ChatPeerLinks {
   announce(chatId: number, stored: readonly Message[]): void {
     this.#rooms.take(chatId, stored);
     if (this.#links === undefined) return;
-    this.#broadcast(peerMessageKinds.news, encodePeerNotice({ chat: chatId, trace: currentTraceparent() }));
+    this.#broadcast(
+      peerMessageKinds.news,
+      encodeChatPeerNotification({ chat: chatId, trace: currentTraceparent() }),
+    );
   }
 
   notice(chatId: number, text: string): void {
-    this.#rooms.send(chatId, noticeFrame(text));
-    this.#broadcast(peerMessageKinds.notice, encodePeerNotice({ chat: chatId, text }));
+    this.#rooms.send(chatId, joinOrLeaveFrame(text));
+    this.#broadcast(peerMessageKinds.notice, encodeChatPeerNotification({ chat: chatId, text }));
   }
 
   /**
@@ -144,13 +152,13 @@ export class ChatPeerLinks {
     this.#rooms.broadcastLive(chatId, frame, causeId);
     this.#broadcast(
       peerMessageKinds.live,
-      encodePeerNotice({ chat: chatId, text: String(frame), user: causeId }),
+      encodeChatPeerNotification({ chat: chatId, text: String(frame), user: causeId }),
     );
   }
 
   chatDeleted(chatId: number): void {
     this.#rooms.end(chatId);
-    this.#broadcast(peerMessageKinds.deleted, encodePeerNotice({ chat: chatId }));
+    this.#broadcast(peerMessageKinds.deleted, encodeChatPeerNotification({ chat: chatId }));
   }
 
   close(): Promise<void> {
@@ -174,14 +182,14 @@ export class ChatPeerLinks {
   }
 
   #receive(link: Link, kind: number, payload: Uint8Array): void {
-    const news = decodePeerNotice(payload);
+    const news = decodeChatPeerNotification(payload);
     if (news === undefined) return;
     const { chat, text = '', user, users = [], trace: traceparent } = news;
     if (kind === peerMessageKinds.news) {
       const message = { name: 'chat news', traceparent };
       void this.#context.handleMessage(message, () => this.#rooms.deliver(chat));
     }
-    if (kind === peerMessageKinds.notice) this.#rooms.send(chat, noticeFrame(text));
+    if (kind === peerMessageKinds.notice) this.#rooms.send(chat, joinOrLeaveFrame(text));
     if (kind === peerMessageKinds.live) this.#rooms.broadcastLive(chat, Buffer.from(text), user);
     if (kind === peerMessageKinds.present) this.#presence.receive(link, chat, users);
     if (kind === peerMessageKinds.deleted) this.#rooms.end(chat);

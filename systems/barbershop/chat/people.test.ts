@@ -5,7 +5,7 @@ import { parseEnvironment } from 'holdfast/service';
 import { startUnderTest } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
 import { Authen } from '../authen/gen/authen_pb.js';
-import { userCheckClient } from './people.ts';
+import { createGrpcUserLookup } from './people.ts';
 
 it('a user lookup uses another authen instance when the first one hangs', async () => {
   const ada = { firstName: 'Ada', lastName: 'L.', userType: 'customer', session: 1 };
@@ -19,7 +19,7 @@ it('a user lookup uses another authen instance when the first one hangs', async 
     discovery: fixedDiscovery({ authen }),
   });
   try {
-    const person = await userCheckClient({ calls, env: parseEnvironment({}) })(7);
+    const person = await createGrpcUserLookup({ calls, env: parseEnvironment({}) })(7);
     expect([person?.firstName, asked]).toEqual(['Ada', 2]);
   } finally {
     await calls.close();

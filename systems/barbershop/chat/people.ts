@@ -10,7 +10,7 @@ import type { UserCache } from './user-cache/user-cache.ts';
 export type UserLookup = (id: number) => Promise<ChatUser | undefined>;
 
 /** Looks users up at authen, over gRPC. */
-export function userCheckClient({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): UserLookup {
+export function createGrpcUserLookup({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): UserLookup {
   const client = createClient(Authen, calls.transport('authen'));
   const headers = keyHeaders(env.clusterKey);
   return async (id) => {

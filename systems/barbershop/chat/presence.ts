@@ -1,7 +1,7 @@
 import type { Link } from 'holdfast/link';
 import { limits } from './limits.ts';
 import type { ChatRoomRegistry } from './rooms.ts';
-import { encodePeerNotice, peerMessageKinds, presenceFrame } from './wire.ts';
+import { encodeChatPeerNotification, peerMessageKinds, presenceFrame } from './wire.ts';
 
 /**
  * Tracks who is in a chat, across instances. Instances exchange the full set, not joins and leaves, so only
@@ -59,7 +59,7 @@ export class PresenceTracker {
   send(link: Link): void {
     const unsent = this.#unsent.get(link);
     for (const chatId of unsent ?? []) {
-      const news = encodePeerNotice({ chat: chatId, users: this.#rooms.usersIn(chatId) });
+      const news = encodeChatPeerNotification({ chat: chatId, users: this.#rooms.usersIn(chatId) });
       if (!link.send(peerMessageKinds.present, news)) return;
       unsent?.delete(chatId);
     }

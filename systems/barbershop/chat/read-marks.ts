@@ -1,8 +1,8 @@
 import { type Database, sql, type Transaction } from 'holdfast';
 import type { Chat } from './chats.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 
-export interface ReadMark {
+export interface ReadReceipt {
   readonly chat: Pick<Chat, 'id' | 'customerId'>;
   /** The member's user id. */
   readonly userId: number;
@@ -14,22 +14,22 @@ export interface ReadMark {
  * Stores how far each member has read. A mark never decreases or passes the last message. Marks that arrive
  * during a database write share the next transaction, keeping one per member.
  */
-export class ReadMarks {
-  readonly #database: Database<Tables>;
-  readonly #onMoved: (mark: ReadMark) => void;
+export class ReadReceiptStore {
+  readonly #database: Database<ChatTables>;
+  readonly #onMoved: (mark: ReadReceipt) => void;
   /** The pending marks, by chat and user. */
-  #waiting = new Map<string, ReadMark>();
+  #waiting = new Map<string, ReadReceipt>();
   #present: Promise<void> = Promise.resolve();
   /** The write that will store the pending marks. */
   #next: Promise<void> | undefined;
 
-  constructor(database: Database<Tables>, onMoved: (mark: ReadMark) => void) {
+  constructor(database: Database<ChatTables>, onMoved: (mark: ReadReceipt) => void) {
     this.#database = database;
     this.#onMoved = onMoved;
   }
 
   /** Stores a mark and resolves when it is durable. */
-  set(mark: ReadMark): Promise<void> {
+  set(mark: ReadReceipt): Promise<void> {
     const whose = `${mark.chat.id} ${mark.userId}`;
     const known = this.#waiting.get(whose);
     if (known === undefined || known.seq < mark.seq) this.#waiting.set(whose, mark);
@@ -48,9 +48,9 @@ export class ReadMarks {
     await this.#present;
   }
 
-  async #store(marks: readonly ReadMark[]): Promise<void> {
+  async #store(marks: readonly ReadReceipt[]): Promise<void> {
     const moved = await this.#database.exclusively(async (tx) => {
-      const all: ReadMark[] = [];
+      const all: ReadReceipt[] = [];
       for (const mark of marks) all.push(...(await move(tx, mark)));
       return all;
     });
@@ -58,7 +58,7 @@ export class ReadMarks {
   }
 }
 
-async function move(tx: Transaction<Tables>, mark: ReadMark): Promise<readonly ReadMark[]> {
+async function move(tx: Transaction<ChatTables>, mark: ReadReceipt): Promise<readonly ReadReceipt[]> {
   const { chat, userId, seq } = mark;
   const column = userId === chat.customerId ? 'customer_read' : 'employee_read';
   const rows = await tx

@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 import type { ChatMemberConnection } from './member.ts';
 import type { Message, MessageRepository } from './messages.ts';
 import { ChatRoom } from './room.ts';
-import { closeCode, errorFrame } from './wire.ts';
+import { errorFrame, webSocketCloseCodes } from './wire.ts';
 
 /** The chats that have a member on this instance. */
 export class ChatRoomRegistry {
@@ -68,7 +68,7 @@ export class ChatRoomRegistry {
   end(chatId: number): void {
     this.send(chatId, errorFrame('This chat was deleted.'));
     for (const member of this.#rooms.get(chatId)?.members ?? []) {
-      member.close(closeCode.chatDeleted, 'This chat was deleted.');
+      member.close(webSocketCloseCodes.chatDeleted, 'This chat was deleted.');
     }
   }
 

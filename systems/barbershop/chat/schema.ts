@@ -1,6 +1,6 @@
 import type { Generated, Migrations } from 'holdfast';
 
-export interface Tables {
+export interface ChatTables {
   chats: {
     id: Generated<number>;
     identifier: string;
@@ -26,7 +26,7 @@ export interface Tables {
 }
 
 /** Each entry advances the schema by one version. Released entries must not change. */
-export const migrations: Migrations<Tables> = [
+export const migrations: Migrations<ChatTables> = [
   [
     `CREATE TABLE chats (
       id {id},

@@ -5,13 +5,13 @@ import { chatEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
 import { upgradeCapabilities } from '../upgrade/gate.ts';
 import { withEarlyCommitBug } from './broken.ts';
-import { type ChatStartContext, openChat } from './chat.ts';
-import { deletionActions } from './deletion.ts';
+import { type ChatStartContext, createChatComponents } from './chat.ts';
+import { chatDeletionActions } from './deletion.ts';
 import type { ChatEnvironment } from './environment.ts';
-import { exportRoutes } from './export.ts';
-import { authenticate, handlers } from './handlers.ts';
+import { addChatExportRoutes } from './export.ts';
+import { authenticate, chatApiHandlers } from './handlers.ts';
 import { limits } from './limits.ts';
-import { noticeAction } from './notices.ts';
+import { postSystemMessageAction } from './notices.ts';
 import { migrations } from './schema.ts';
 
 /** Conversations of customers and employees. Several instances share one database. */
@@ -24,27 +24,30 @@ export function chatService(environment: ChatEnvironment) {
     upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
     addresses: () => ({ authen: authen === undefined ? undefined : `http://${authen}` }),
     publishes: chatEvents,
-    start: (context: ChatStartContext) => openChat(context, environment),
+    start: (context: ChatStartContext) => createChatComponents(context, environment),
     stop: (chat) => chat.close(),
     authenticate,
     authorize: { start: (user) => user.userType === 'customer', all: (user) => user.userType === 'admin' },
     errorBody: detailErrorBody,
-    handlers,
+    handlers: chatApiHandlers,
     allow: { actions: ['gateway', 'booking'] },
     actions({ state: { peers }, host, env, log }) {
       const deletions = withPhaseLogging(
-        deletionActions((chatId) => peers.chatDeleted(chatId)),
+        chatDeletionActions((chatId) => peers.chatDeleted(chatId)),
         log,
       );
       if (env.broken === 'early-commit')
         deletions['delete-account'] = withEarlyCommitBug(deletions['delete-account']);
-      return { ...deletions, 'post-notice': noticeAction(host, (chatId) => peers.announce(chatId, [])) };
+      return {
+        ...deletions,
+        'post-notice': postSystemMessageAction(host, (chatId) => peers.announce(chatId, [])),
+      };
     },
     async http(app, context) {
       const { sockets, followUsers } = context.state;
       context.onDrain(() => sockets.drain());
       context.acceptWebSockets(sockets.accept);
-      exportRoutes(app, context);
+      addChatExportRoutes(app, context);
       await followUsers();
     },
   });

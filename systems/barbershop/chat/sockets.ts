@@ -4,13 +4,13 @@ import { HoldfastError } from 'holdfast';
 import type { Timer } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
 import { WebSocket, WebSocketServer } from 'ws';
-import { type AdmissionParts, type AdmittedMember, admitChatMember } from './admission.ts';
+import { type AdmittedChatMember, admitChatMember, type ChatAdmissionDependencies } from './admission.ts';
 import { limits } from './limits.ts';
 import type { ChatSocketConnection } from './member.ts';
-import { closeCode, errorFrame } from './wire.ts';
+import { errorFrame, webSocketCloseCodes } from './wire.ts';
 
-export interface ChatSocketServerOptions extends AdmissionParts {
-  readonly join: (connection: ChatSocketConnection, admitted: AdmittedMember) => void;
+export interface ChatSocketServerOptions extends ChatAdmissionDependencies {
+  readonly join: (connection: ChatSocketConnection, admitted: AdmittedChatMember) => void;
 }
 
 const serverOptions = {
@@ -62,7 +62,8 @@ export class ChatSocketServer {
   /** Closes the sockets with a request to reconnect, which takes clients to another instance. */
   drain(): void {
     this.#isDraining = true;
-    for (const socket of this.#server.clients) socket.close(closeCode.restarting, 'Come back in a moment.');
+    for (const socket of this.#server.clients)
+      socket.close(webSocketCloseCodes.restarting, 'Come back in a moment.');
   }
 
   /** Resolves when all have closed: ws cuts off those that take too long. */
@@ -73,7 +74,10 @@ export class ChatSocketServer {
     await Promise.all([...this.#server.clients].map(closed));
   }
 
-  async #open(connection: ChatSocketConnection, authorize: () => Promise<AdmittedMember>): Promise<void> {
+  async #open(
+    connection: ChatSocketConnection,
+    authorize: () => Promise<AdmittedChatMember>,
+  ): Promise<void> {
     const { socket } = connection;
     // ws closes the connection on a protocol error.
     socket.on('error', () => {});
@@ -95,7 +99,7 @@ export class ChatSocketServer {
     const isTheirs = isOurs && error.httpStatus < 500;
     if (!isTheirs) this.#context.log.error({ status: 'no client could be let in', error });
     socket.send(errorFrame(isOurs ? error.message : 'The service failed to respond.'));
-    socket.close(isTheirs ? closeCode.refused : closeCode.tryLater);
+    socket.close(isTheirs ? webSocketCloseCodes.refused : webSocketCloseCodes.tryLater);
   }
 
   /** Pings detect connections that died silently. */

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import type { Database } from 'holdfast';
 import type { Host } from 'holdfast/host';
 import { limits } from './limits.ts';
-import type { Tables } from './schema.ts';
+import type { ChatTables } from './schema.ts';
 
-export interface TicketHolder {
+export interface WebSocketTicketClaims {
   readonly chatId: number;
   readonly userId: number;
   /** The ticket is valid only while this session lasts. */
@@ -13,15 +13,15 @@ export interface TicketHolder {
 
 /** Short-lived, single-use credentials for browsers, which cannot send headers with a WebSocket. */
 export class WebSocketTickets {
-  readonly #database: Database<Tables>;
+  readonly #database: Database<ChatTables>;
   readonly #host: Pick<Host, 'clock' | 'random'>;
 
-  constructor(database: Database<Tables>, host: Pick<Host, 'clock' | 'random'>) {
+  constructor(database: Database<ChatTables>, host: Pick<Host, 'clock' | 'random'>) {
     this.#database = database;
     this.#host = host;
   }
 
-  async issue({ chatId, userId, session }: TicketHolder): Promise<string> {
+  async issue({ chatId, userId, session }: WebSocketTicketClaims): Promise<string> {
     const ticket = Buffer.from(this.#host.random.bytes(limits.ticketBytes)).toString('base64url');
     const nowMs = this.#nowMs;
     await this.#database.deleteFrom('tickets').where('ends_at_ms', '<=', nowMs).execute();
@@ -34,7 +34,7 @@ export class WebSocketTickets {
   }
 
   /** Returns the ticket's holder, only once. */
-  async redeem(ticket: string): Promise<TicketHolder | undefined> {
+  async redeem(ticket: string): Promise<WebSocketTicketClaims | undefined> {
     const row = await this.#database
       .deleteFrom('tickets')
       .where('digest', '=', digest(ticket))

@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 import type { ChatPeerLinks } from './peers.ts';
 import type { SessionChecker } from './sessions.ts';
 
-export interface UserChangeTargets {
+export interface UserChangeConsumers {
   readonly changedUsers: UserChangeRepository;
   readonly peers: Pick<ChatPeerLinks, 'chatDeleted'>;
   readonly sessions: Pick<SessionChecker, 'changed'>;
@@ -18,7 +18,7 @@ export interface UserChangeTargets {
  * users. Every instance follows all changes, so none depends on another.
  */
 export async function followUserChanges(
-  { changedUsers, peers, sessions }: UserChangeTargets,
+  { changedUsers, peers, sessions }: UserChangeConsumers,
   context: Pick<ServiceContext, 'calls' | 'env' | 'host' | 'log'>,
 ): Promise<UserChangeFollower> {
   const { calls, env } = context;

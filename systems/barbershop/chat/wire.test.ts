@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import {
-  closeCode,
-  decodePeerNotice,
-  encodePeerNotice,
+  decodeChatPeerNotification,
+  encodeChatPeerNotification,
   messageFrame,
   peerMessageKinds,
   presenceFrame,
-  readMarkFrame,
+  readReceiptFrame,
   textFrame,
   typingFrame,
+  webSocketCloseCodes,
 } from './wire.ts';
 
 // Clients and instances of the previous version rely on these.
@@ -19,18 +19,22 @@ it('frames, close codes and peer messages keep their format', () => {
     `{"type":"chat_message","message":"Anna D. : Hello","seq":4,"user_id":7,"at":"${at}"}`,
   );
   expect(String(messageFrame({ ...message, clientId: 'a' }))).toMatch(/,"id":"a"}$/);
-  expect(Object.values(closeCode)).toEqual([1008, 1012, 1013, 4001, 4002, 4003]);
+  expect(Object.values(webSocketCloseCodes)).toEqual([1008, 1012, 1013, 4001, 4002, 4003]);
   expect(peerMessageKinds).toEqual({ news: 1, notice: 2, deleted: 3, missed: 4, live: 5, present: 6 });
-  expect(String(encodePeerNotice({ chat: 3, text: 'a' }))).toBe('{"chat":3,"text":"a"}');
-  expect(decodePeerNotice(encodePeerNotice({ chat: 3, text: 'a' }))).toEqual({ chat: 3, text: 'a' });
+  expect(String(encodeChatPeerNotification({ chat: 3, text: 'a' }))).toBe('{"chat":3,"text":"a"}');
+  expect(decodeChatPeerNotification(encodeChatPeerNotification({ chat: 3, text: 'a' }))).toEqual({
+    chat: 3,
+    text: 'a',
+  });
   const present = { chat: 3, users: [7, 8] };
-  expect(decodePeerNotice(encodePeerNotice(present))).toEqual(present);
-  expect([presenceFrame([7, 8]), typingFrame(7), readMarkFrame(7, 4)].map(String)).toEqual([
+  expect(decodeChatPeerNotification(encodeChatPeerNotification(present))).toEqual(present);
+  expect([presenceFrame([7, 8]), typingFrame(7), readReceiptFrame(7, 4)].map(String)).toEqual([
     '{"type":"presence","user_ids":[7,8]}',
     '{"type":"typing","user_id":7}',
     '{"type":"read","user_id":7,"seq":4}',
   ]);
-  for (const garbage of ['', '{', 'null']) expect(decodePeerNotice(Buffer.from(garbage))).toBeUndefined();
+  for (const garbage of ['', '{', 'null'])
+    expect(decodeChatPeerNotification(Buffer.from(garbage))).toBeUndefined();
 });
 
 it('encodes the WebSocket frame length in the shortest form', () => {

@@ -2,7 +2,7 @@ import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
 
 /** The frames sent to members, and the close codes (RFC 6455, 7.4; those from 4000 are the chat's own). */
-export const closeCode = {
+export const webSocketCloseCodes = {
   refused: 1008,
   restarting: 1012,
   tryLater: 1013,
@@ -26,7 +26,7 @@ export function messageFrame({ author, text, seq, userId, atMs, clientId }: Mess
 }
 
 /** A join or leave notice, which is not stored. */
-export const noticeFrame = (message: string): Buffer => frame({ type: 'chat_message', message });
+export const joinOrLeaveFrame = (message: string): Buffer => frame({ type: 'chat_message', message });
 
 /** The frames below are for live clients only: presence, typing and read marks. */
 export const presenceFrame = (userIds: readonly number[]): Buffer =>
@@ -34,7 +34,7 @@ export const presenceFrame = (userIds: readonly number[]): Buffer =>
 
 export const typingFrame = (userId: number): Buffer => frame({ type: 'typing', user_id: userId });
 
-export const readMarkFrame = (userId: number, seq: number): Buffer =>
+export const readReceiptFrame = (userId: number, seq: number): Buffer =>
   frame({ type: 'read', user_id: userId, seq });
 
 /** `id` identifies the refused message. */
@@ -67,7 +67,7 @@ export const peerMessageKinds = {
   present: 6,
 } as const;
 
-export interface PeerNotice {
+export interface ChatPeerNotification {
   readonly chat: number;
   readonly text?: string | undefined;
   readonly user?: number | undefined;
@@ -76,10 +76,10 @@ export interface PeerNotice {
   readonly trace?: string | undefined;
 }
 
-export const encodePeerNotice = (news: PeerNotice): Uint8Array => frame(news);
+export const encodeChatPeerNotification = (news: ChatPeerNotification): Uint8Array => frame(news);
 
 /** Returns undefined for an invalid payload, which any local process can send if there is no cluster key. */
-export function decodePeerNotice(payload: Uint8Array): PeerNotice | undefined {
+export function decodeChatPeerNotification(payload: Uint8Array): ChatPeerNotification | undefined {
   try {
     const { chat, text, user, users, trace } = JSON.parse(Buffer.from(payload).toString());
     return {

@@ -1,5 +1,5 @@
 import type { SystemCommand } from 'holdfast/topology';
-import { demoSignIn, loadDemoData, notEmptyText } from '../demo/demo.ts';
+import { demoSignInHint, demoSkippedMessage, loadDemoData } from '../demo/demo.ts';
 
 /** `holdfast barbershop demo`: loads the demo data into a deployment, where no `holdfast up` does so. */
 export const demoCommand: SystemCommand = {
@@ -12,10 +12,10 @@ export const demoCommand: SystemCommand = {
     }
 
     if (await loadDemoData(context)) {
-      context.print(`Sign in as ${demoSignIn}`);
+      context.print(`Sign in as ${demoSignInHint}`);
       return 0;
     }
-    context.complain(notEmptyText);
+    context.complain(demoSkippedMessage);
     return 1;
   },
 };

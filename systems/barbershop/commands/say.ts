@@ -14,7 +14,7 @@ interface Frame {
 }
 
 /** `holdfast barbershop say`: a chat client for a terminal, since curl has no WebSockets. */
-export const sayCommand: SystemCommand = {
+export const terminalChatCommand: SystemCommand = {
   name: 'say',
   summary: 'print the messages of a chat, and send one',
   usage,

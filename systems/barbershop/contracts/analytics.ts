@@ -2,11 +2,11 @@ import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import {
   ErrorDetailBody,
-  Id,
-  notFound,
+  notFoundErrorSpec,
   PersonNames,
   statusOperation,
   Timestamp,
+  UrlIdSchema,
   urlParameter,
 } from './schemas.ts';
 
@@ -86,9 +86,9 @@ export const AnalyticsApi = defineApi(
     barber: {
       http: 'GET /barbers/:id',
       ...report,
-      input: Query.safeExtend({ id: Id }),
+      input: Query.safeExtend({ id: UrlIdSchema }),
       output: BarberReport,
-      errors: notFound,
+      errors: notFoundErrorSpec,
     },
     // Runs the ETL. The first run may take long, because it includes the backfill.
     runEtl: {

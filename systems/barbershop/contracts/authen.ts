@@ -7,7 +7,7 @@ import {
   IdParameter,
   listQuerySchema,
   MessageBody,
-  notFound,
+  notFoundErrorSpec,
   PersonNames,
   parseId,
   statusOperation,
@@ -52,8 +52,10 @@ const OpenType = z.enum(['customer', 'employee'], {
   },
 });
 
-export const wrongCredentials = 'Invalid credentials.';
-const Credential = z.string(wrongCredentials).refine((text) => !/[\0\p{Cs}]/u.test(text), wrongCredentials);
+export const invalidCredentialsMessage = 'Invalid credentials.';
+const Credential = z
+  .string(invalidCredentialsMessage)
+  .refine((text) => !/[\0\p{Cs}]/u.test(text), invalidCredentialsMessage);
 
 const Given = z.string().min(1, 'Both user_id and new_rating are required.');
 const notNumber = 'Rating must be a valid number.';
@@ -96,7 +98,7 @@ export const AuthenApi = defineApi(
     },
     signIn: {
       http: 'POST /authen/signin',
-      input: z.object({ username: Credential, password: Credential }, wrongCredentials),
+      input: z.object({ username: Credential, password: Credential }, invalidCredentialsMessage),
       output: Session,
       errors: wrong,
     },
@@ -130,9 +132,14 @@ export const AuthenApi = defineApi(
         new_rating: urlParameter(Rating),
       }),
       output: MessageBody.extend({ new_rating: z.number() }),
-      errors: { ...notFound, refused: { status: 403 } },
+      errors: { ...notFoundErrorSpec, refused: { status: 403 } },
     },
-    remove: { http: 'DELETE /users/delete/:id', auth: 'required', input: IdParameter, errors: notFound },
+    remove: {
+      http: 'DELETE /users/delete/:id',
+      auth: 'required',
+      input: IdParameter,
+      errors: notFoundErrorSpec,
+    },
     check: {
       http: 'GET /utilities/check',
       auth: 'required',

@@ -2,7 +2,14 @@ import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { WorkingHoursConfig } from '../booking/hours.ts';
 import { appointmentStates } from '../booking/states.ts';
-import { ErrorDetailBody, IdParameter, notFound, parseId, statusOperation, Timestamp } from './schemas.ts';
+import {
+  ErrorDetailBody,
+  IdParameter,
+  notFoundErrorSpec,
+  parseId,
+  statusOperation,
+  Timestamp,
+} from './schemas.ts';
 
 const integer = 'must be an integer';
 const Digits = z.string(integer).regex(/^-?\d+$/, integer);
@@ -26,7 +33,7 @@ const change = {
   inputIn: 'query',
   input: IdParameter,
   output: Appointment,
-  errors: { ...notFound, wrong_state: { status: 409 } },
+  errors: { ...notFoundErrorSpec, wrong_state: { status: 409 } },
 } as const;
 
 export const BookingApi = defineApi(
@@ -43,14 +50,14 @@ export const BookingApi = defineApi(
       auth: 'required',
       input: OfBarber,
       output: WorkingHoursConfig.partial().describe('Empty for a barber who has set none.'),
-      errors: notFound,
+      errors: notFoundErrorSpec,
     },
     slots: {
       http: 'GET /slots',
       auth: 'required',
       input: OfBarber.extend({ date: z.iso.date('must be a date such as 2027-03-28') }),
       output: z.array(Slot),
-      errors: notFound,
+      errors: notFoundErrorSpec,
     },
     book: {
       http: 'POST /appointments',
@@ -62,7 +69,7 @@ export const BookingApi = defineApi(
       }),
       output: Appointment,
       responseHeaders: z.object({ 'x-transaction-id': z.string() }),
-      errors: { ...notFound, taken: { status: 409 } },
+      errors: { ...notFoundErrorSpec, taken: { status: 409 } },
       // This request is not retried, so its only attempt gets the whole timeout.
       timeoutMs: 6_000,
     },

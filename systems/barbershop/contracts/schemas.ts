@@ -14,17 +14,17 @@ export const parseId = (text: string): number =>
 export const urlParameter = <Text extends z.ZodType>(schema: Text) =>
   z.preprocess((given: string | readonly string[]) => [given].flat()[0] ?? '', schema);
 
-export const Id = urlParameter(z.string().transform(parseId));
-export const IdParameter = z.object({ id: Id });
+export const UrlIdSchema = urlParameter(z.string().transform(parseId));
+export const IdParameter = z.object({ id: UrlIdSchema });
 
 /** The query of a list, which continues after an id. */
 export const listQuerySchema = (noun: string) =>
-  z.object({ after: Id.refine((id) => id > 0, `after must be the id of a ${noun}.`).default(0) });
+  z.object({ after: UrlIdSchema.refine((id) => id > 0, `after must be the id of a ${noun}.`).default(0) });
 
 export const Timestamp = z.string().meta({ format: 'date-time' });
 export const PersonNames = z.object({ first_name: z.string(), last_name: z.string() });
 export const MessageBody = z.object({ message: z.string() });
 export const ErrorDetailBody = z.object({ detail: z.string() });
 
-export const notFound = { not_found: { status: 404 } } as const;
+export const notFoundErrorSpec = { not_found: { status: 404 } } as const;
 export const statusOperation = { http: 'GET /utilities/status', status: 202, output: MessageBody } as const;

@@ -1,9 +1,9 @@
 import { defineSaga, defineTwoPhaseCommit, HoldfastError } from 'holdfast';
 import { defineTransactionRoute, type RouteCaller } from 'holdfast/transactions';
 import { z } from 'zod';
-import { Id, urlParameter } from '../contracts/schemas.ts';
+import { UrlIdSchema, urlParameter } from '../contracts/schemas.ts';
 import { limits } from '../limits.ts';
-import { UpgradeGate } from '../upgrade/gate.ts';
+import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { UserDeletion } from './wire.ts';
 
 const now = defineTwoPhaseCommit('delete-account', {
@@ -30,8 +30,8 @@ const Query = z.object({
 
 const isAdmin = ({ user, isLab }: RouteCaller): boolean => isLab || user?.claims.user_type === 'admin';
 
-/** `UpgradeGate` watches the registry for as long as the coordinator runs. */
-let gate: UpgradeGate | undefined;
+/** `RollingUpgradeGate` watches the registry for as long as the coordinator runs. */
+let gate: RollingUpgradeGate | undefined;
 
 /** `DELETE /accounts/:id`, which the gateway coordinates. */
 export default defineTransactionRoute({
@@ -42,9 +42,9 @@ export default defineTransactionRoute({
     const { user, isLab, params, query } = request;
     if (!isAdmin(request) && user?.id !== params.id)
       throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
-    const userId = Id.parse(params.id);
+    const userId = UrlIdSchema.parse(params.id);
     if (userId === 0) throw new HoldfastError('not_found', 'User not found.');
-    gate ??= new UpgradeGate(discovery);
+    gate ??= new RollingUpgradeGate(discovery);
     await gate.require('Account deletion');
     const by = isLab ? undefined : { id: Number(user?.id), session: user?.claims.session };
     const { mode, grace_s: grace } = Query.parse(query);

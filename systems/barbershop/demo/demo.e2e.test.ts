@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { Barbershop } from '../testing/barbershop.ts';
+import { BarbershopUnderTest } from '../testing/barbershop.ts';
 import { demo } from './demo.ts';
 import { DemoClient, type DemoUser } from './guest.ts';
 import { sendJsonRequest } from './request.ts';
@@ -9,11 +9,11 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 90_000 });
 const password = 'barbershop';
 const owner = { password: 'of its own', first_name: 'A', last_name: 'B' };
 
-let shop: Barbershop;
+let shop: BarbershopUnderTest;
 let gateway: string;
 
 beforeAll(async () => {
-  shop = await Barbershop.start();
+  shop = await BarbershopUnderTest.start();
   gateway = `http://${shop.gateway}`;
 });
 afterAll(() => shop?.stop());

@@ -13,15 +13,15 @@ const person = (username: string, name: string, user_type: DemoUser['user_type']
   return { username, password, first_name, last_name, user_type };
 };
 
-export const demoSignIn = `anna, a customer, or rosa, a barber; the password is ${password}.`;
-export const notEmptyText =
+export const demoSignInHint = `anna, a customer, or rosa, a barber; the password is ${password}.`;
+export const demoSkippedMessage =
   'The barbershop has users of its own already, so no user is added to try it as.';
 
 /** Loads the demo data for `holdfast up`, and prints where to try it. */
 export async function demo(context: DemoContext): Promise<void> {
   const { addressOf, print } = context;
   const isLoaded = await loadDemoData(context);
-  print(isLoaded ? `Try ${addressOf('gateway')}/barbershop as ${demoSignIn}` : notEmptyText);
+  print(isLoaded ? `Try ${addressOf('gateway')}/barbershop as ${demoSignInHint}` : demoSkippedMessage);
 }
 
 /** Creates sample barbers, customers and chats. Returns false if the barbershop has real barbers. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clients, DrillContext } from 'holdfast/topology';
-import { type LoadUser, LoadUsers, urlsBehindGateway } from './guests.ts';
+import { type LoadTestUser, LoadTestUserFactory, urlsBehindGateway } from './guests.ts';
 
 const leaverCount = 10;
 const leaveRestMs = 700;
@@ -18,7 +18,7 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
   const shop = new Shop(addressOf('gateway'));
   const { barber, stayer, leavers } = await shop.fill();
   const history = new History();
-  const deleted = new Set<LoadUser>();
+  const deleted = new Set<LoadTestUser>();
   let isOver = false;
 
   const repeat = async (
@@ -33,14 +33,14 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
     }
   };
 
-  const look = async (view: View, customer: LoadUser): Promise<boolean> => {
+  const look = async (view: View, customer: LoadTestUser): Promise<boolean> => {
     const startMs = performance.now();
     return history.add(customer, view, startMs, await shop.has(barber, view, customer));
   };
   const queue = [...leavers];
-  let leaver = queue[0] as LoadUser;
+  let leaver = queue[0] as LoadTestUser;
   const leave = async (): Promise<void> => {
-    leaver = queue[0] as LoadUser;
+    leaver = queue[0] as LoadTestUser;
     // Status 401 means that an earlier attempt has committed, and its response was lost.
     const { status } = await shop.send(leaver, 'DELETE', `/accounts/${leaver.id}`, [204, 401, 404]);
     if (status === 204) deleted.add(leaver);
@@ -90,7 +90,7 @@ class History {
   readonly violations = new Set<string>();
   readonly #gone = new Map<number, { readonly view: View; readonly atMs: number }>();
 
-  add({ id }: LoadUser, view: View, startMs: number, isThere: boolean): boolean {
+  add({ id }: LoadTestUser, view: View, startMs: number, isThere: boolean): boolean {
     const gone = this.#gone.get(id);
     if (!isThere && gone === undefined) this.#gone.set(id, { view, atMs: performance.now() });
     if (isThere && gone !== undefined && gone.atMs < startMs)
@@ -107,12 +107,12 @@ class Shop {
   }
 
   async fill() {
-    const guests = new LoadUsers(urlsBehindGateway(this.#gateway));
+    const guests = new LoadTestUserFactory(urlsBehindGateway(this.#gateway));
     const run = Date.now().toString(36);
     const barber = await guests.join(`drill-${run}-barber`, 'employee');
     const hours = { time_zone: 'UTC', slot_minutes: 60, price: 1, week: { mon: [['00:00', '24:00']] } };
     await this.send(barber, 'PUT', '/booking/hours', [200], hours);
-    const customers: LoadUser[] = [];
+    const customers: LoadTestUser[] = [];
     for (let index = 0; index <= leaverCount; index++) {
       const customer = await guests.join(`drill-${run}-${index}`, 'customer');
       await guests.startChat(customer, barber);
@@ -122,10 +122,10 @@ class Shop {
       await this.send(barber, 'POST', `/booking/appointments/${body.id}/${action}`, [200]);
       customers.push(customer);
     }
-    return { barber, stayer: customers[0] as LoadUser, leavers: customers.slice(1) };
+    return { barber, stayer: customers[0] as LoadTestUser, leavers: customers.slice(1) };
   }
 
-  async has(barber: LoadUser, view: View, { id }: LoadUser): Promise<boolean> {
+  async has(barber: LoadTestUser, view: View, { id }: LoadTestUser): Promise<boolean> {
     if (view === 'account') {
       const { status } = await this.send(
         barber,
@@ -142,7 +142,7 @@ class Shop {
 
   /** Rejects unless the status is one of those expected. */
   async send(
-    { headers }: LoadUser,
+    { headers }: LoadTestUser,
     method: string,
     path: string,
     expected: readonly number[],

@@ -1,6 +1,6 @@
 import type { Clients, DrillContext } from 'holdfast/topology';
 import type { ChatViolations } from './flaws.ts';
-import { LoadUsers, urlsBehindGateway } from './guests.ts';
+import { LoadTestUserFactory, urlsBehindGateway } from './guests.ts';
 import { startRatingLoad } from './ratings.ts';
 import { ChatClients, type SentMessage } from './talk.ts';
 
@@ -15,7 +15,7 @@ const flawsShownMax = 5;
 
 /** Starts customers and employees who chat with each other, and reconnect when they are disconnected. */
 export async function startClients(context: DrillContext): Promise<Clients> {
-  const guests = new LoadUsers(urlsBehindGateway(context.addressOf('gateway')));
+  const guests = new LoadTestUserFactory(urlsBehindGateway(context.addressOf('gateway')));
   const run = Date.now().toString(36);
   const onSent = ({ by, id, startMs, isAcknowledged }: SentMessage): void => {
     const tookMs = performance.now() - startMs;

@@ -2,7 +2,7 @@ import type { SignInResponse } from '../demo/guest.ts';
 import { sendJsonRequest } from '../demo/request.ts';
 
 /** A signed-in user who sends requests through the gateway. */
-export interface LoadUser {
+export interface LoadTestUser {
   readonly id: number;
   readonly name: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ export const urlsBehindGateway = (gateway: string): ServiceUrls => ({
 });
 
 /** Temporary accounts and chats. */
-export class LoadUsers {
+export class LoadTestUserFactory {
   readonly #authen: string;
   readonly #chat: string;
 
@@ -30,7 +30,7 @@ export class LoadUsers {
     this.#chat = chat;
   }
 
-  async join(username: string, type: 'customer' | 'employee'): Promise<LoadUser> {
+  async join(username: string, type: 'customer' | 'employee'): Promise<LoadTestUser> {
     const account = { username, password: `the word of ${username}` };
     const names = { first_name: 'Drill', last_name: type, user_type: type };
     await sendJsonRequest(this.#authen, 'POST', '/authen/signup', { ...account, ...names });
@@ -39,30 +39,30 @@ export class LoadUsers {
   }
 
   /** Starts a chat between the two users and resolves to its WebSocket URL. */
-  async startChat({ headers }: LoadUser, employee: LoadUser): Promise<string> {
+  async startChat({ headers }: LoadTestUser, employee: LoadTestUser): Promise<string> {
     const path = `/chats/start?employee_id=${employee.id}`;
     return (await sendJsonRequest<{ connect_url: string }>(this.#chat, 'POST', path, undefined, headers))
       .connect_url;
   }
 
-  async rate({ headers }: LoadUser, employee: LoadUser, rating: number): Promise<void> {
+  async rate({ headers }: LoadTestUser, employee: LoadTestUser, rating: number): Promise<void> {
     const path = `/users/patch/rating?user_id=${employee.id}&new_rating=${rating}`;
     await sendJsonRequest(this.#authen, 'PATCH', path, undefined, headers);
   }
 
-  async ratingOf({ id }: LoadUser): Promise<number> {
+  async ratingOf({ id }: LoadTestUser): Promise<number> {
     const path = `/users/list/employee?after=${id - 1}`;
     const listed = await sendJsonRequest<{ id: number; rating: string }[]>(this.#authen, 'GET', path);
     return Number(listed.find((each) => each.id === id)?.rating);
   }
 
   /** Lists a user's chats, which makes chat use its user cache. */
-  async viewChats({ headers }: LoadUser): Promise<void> {
+  async viewChats({ headers }: LoadTestUser): Promise<void> {
     await sendJsonRequest(this.#chat, 'GET', '/chats/overview', undefined, headers);
   }
 
   /** Deletes a user, and with it the user's chats. */
-  async leave({ id, headers }: LoadUser): Promise<void> {
+  async leave({ id, headers }: LoadTestUser): Promise<void> {
     const chats = await sendJsonRequest<{ id: number }[]>(
       this.#chat,
       'GET',

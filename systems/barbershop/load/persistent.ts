@@ -6,7 +6,7 @@ const reconnectMs = 50;
 const reconnectMsMax = 2_000;
 
 /** Sends a number of messages, retrying each across reconnects until it is acknowledged. */
-export class RetryingSender {
+export class RetryingChatSender {
   readonly #next: (seq: number) => RecordingChatClient;
   readonly heard: RecordingChatClient[] = [];
   #failures = 0;

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { describeError } from 'holdfast/std';
 import type { DrillContext } from 'holdfast/topology';
-import type { LoadUser, LoadUsers } from './guests.ts';
+import type { LoadTestUser, LoadTestUserFactory } from './guests.ts';
 
 const restMs = 150;
 
@@ -10,14 +10,14 @@ const restMs = 150;
  * Returns a function that stops them, and resolves to the reads that missed an acknowledged rating.
  */
 export function startRatingLoad(
-  guests: LoadUsers,
-  pairs: readonly (readonly LoadUser[])[],
+  guests: LoadTestUserFactory,
+  pairs: readonly (readonly LoadTestUser[])[],
   record: DrillContext['record'],
 ): () => Promise<readonly string[]> {
   let isOver = false;
   const stale: string[] = [];
 
-  const visit = async ([customer, employee]: readonly LoadUser[]): Promise<void> => {
+  const visit = async ([customer, employee]: readonly LoadTestUser[]): Promise<void> => {
     if (customer === undefined || employee === undefined) return;
     /** The last acknowledged rating, and those whose outcome is unknown: they may take effect at any time. */
     let acknowledged = 0;

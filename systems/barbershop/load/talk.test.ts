@@ -1,13 +1,13 @@
 import { freePort } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
-import type { LoadUser } from './guests.ts';
+import type { LoadTestUser } from './guests.ts';
 import { ChatClients, type SentMessage } from './talk.ts';
 
 it('finishes when the chat never responds and reports the unacknowledged messages', async () => {
   const said: SentMessage[] = [];
   const talk = new ChatClients({
     url: `ws://127.0.0.1:${await freePort()}/chat/none`,
-    guests: [{ name: 'anna', headers: {} } as LoadUser],
+    guests: [{ name: 'anna', headers: {} } as LoadTestUser],
     connectionsEach: 1,
     restMs: 1,
     receiptMs: 50,

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { RecordingChatClient } from './chatter.ts';
 import { type ChatViolations, findChatViolations } from './flaws.ts';
-import type { LoadUser } from './guests.ts';
-import { RetryingSender } from './persistent.ts';
+import type { LoadTestUser } from './guests.ts';
+import { RetryingChatSender } from './persistent.ts';
 
 const finishMaxMs = 120_000;
 
@@ -10,7 +10,7 @@ export interface ChatClientsOptions {
   /** The chat's WebSocket URL. */
   readonly url: string;
   /** The users, each of whom sends on all of their connections. */
-  readonly guests: readonly LoadUser[];
+  readonly guests: readonly LoadTestUser[];
   readonly connectionsEach: number;
   /** Pause between an acknowledgement and the next message. */
   readonly restMs: number;
@@ -30,12 +30,12 @@ export interface SentMessage {
 
 interface Speaker {
   readonly name: string;
-  readonly persistent: RetryingSender;
+  readonly persistent: RetryingChatSender;
 }
 
 /** The clients of one chat. They send messages until it ends, and reconnect when they are disconnected. */
 export class ChatClients {
-  readonly guests: readonly LoadUser[];
+  readonly guests: readonly LoadTestUser[];
   readonly #options: ChatClientsOptions;
   readonly #speakers: readonly Speaker[];
   readonly #running: Promise<unknown>;
@@ -52,7 +52,7 @@ export class ChatClients {
         new RecordingChatClient(`${url}?after=${seq}`, headers);
       const enter = (_: unknown, at: number): Speaker => ({
         name: `${name}-${at}`,
-        persistent: new RetryingSender(from(0), from),
+        persistent: new RetryingChatSender(from(0), from),
       });
       return Array.from({ length: connectionsEach }, enter);
     });

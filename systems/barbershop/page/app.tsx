@@ -1,24 +1,24 @@
 import { useEffect } from 'react';
-import { Account } from './account/account.tsx';
+import { AccountPage } from './account/account.tsx';
 import { currentRoute, navigate } from './address.ts';
-import { Appointments } from './appointments/appointments.tsx';
+import { AppointmentsPage } from './appointments/appointments.tsx';
 import { WorkingHours } from './appointments/hours.tsx';
-import { Booking } from './appointments/slots.tsx';
-import { Barbers } from './barbers/barbers.tsx';
+import { AppointmentSlotPicker } from './appointments/slots.tsx';
+import { BarbersPage } from './barbers/barbers.tsx';
 import { UnreadBadge } from './chats/chat-list.tsx';
-import { chats, refreshChats } from './chats/chats.ts';
+import { chatListStore, refreshChats } from './chats/chats.ts';
 import { ChatsView } from './chats/chats-view.tsx';
 import { Dashboard } from './dashboard/dashboard.tsx';
 import { SignedOutPage } from './entrance/entrance.tsx';
 import { limits } from './limits.ts';
 import { Link } from './link.tsx';
-import { BarberPole } from './pole.tsx';
-import { freshSession } from './session/clients.ts';
-import { type Session, session } from './session/session.ts';
+import { BarberPoleSpinner } from './pole.tsx';
+import { getRefreshedSession } from './session/clients.ts';
+import { type Session, sessionStore } from './session/session.ts';
 import { useStore } from './store.ts';
 
 export function App() {
-  const current = useStore(session);
+  const current = useStore(sessionStore);
   return current === undefined ? <SignedOutPage /> : <Inside key={current.userId} session={current} />;
 }
 
@@ -41,7 +41,7 @@ function Inside({ session: current }: { readonly session: Session }) {
       navigate(current.userType === 'customer' ? '/barbers' : '/chats', { replace: true });
   }, [place, current]);
   useRefreshing();
-  const unread = (useStore(chats) ?? []).reduce((sum, chat) => sum + chat.unread, 0);
+  const unread = (useStore(chatListStore) ?? []).reduce((sum, chat) => sum + chat.unread, 0);
   const part = path.split('/')[2];
   return (
     <div className="inside">
@@ -50,7 +50,7 @@ function Inside({ session: current }: { readonly session: Session }) {
       </a>
       <header className="top">
         <p className="brand">
-          <BarberPole /> Barbershop
+          <BarberPoleSpinner /> Barbershop
         </p>
         <nav aria-label="Places">
           {places.map(([to, name]) => (
@@ -64,15 +64,19 @@ function Inside({ session: current }: { readonly session: Session }) {
       <main id="main" tabIndex={-1}>
         {place === '/chats' && <ChatsView session={current} identifier={part} />}
         {place === '/barbers' &&
-          (part === undefined ? <Barbers session={current} /> : <Booking barberId={Number(part)} />)}
+          (part === undefined ? (
+            <BarbersPage session={current} />
+          ) : (
+            <AppointmentSlotPicker barberId={Number(part)} />
+          ))}
         {place === '/appointments' &&
           (part === 'hours' ? (
             <WorkingHours barberId={current.userId} />
           ) : (
-            <Appointments session={current} />
+            <AppointmentsPage session={current} />
           ))}
         {place === '/dashboard' && <Dashboard session={current} />}
-        {place === '/account' && <Account session={current} />}
+        {place === '/account' && <AccountPage session={current} />}
       </main>
     </div>
   );
@@ -87,7 +91,7 @@ function useRefreshing(): void {
     refresh();
     const timers = [
       setInterval(refresh, limits.chatsRefreshMs),
-      setInterval(() => void freshSession(), limits.tokenCheckMs),
+      setInterval(() => void getRefreshedSession(), limits.tokenCheckMs),
     ];
     document.addEventListener('visibilitychange', refresh);
     addEventListener('online', refresh);

@@ -58,7 +58,7 @@ interface FieldProps extends ComponentProps<'input'> {
   readonly label: string;
 }
 
-export function Field({ label, ...input }: FieldProps) {
+export function FormField({ label, ...input }: FieldProps) {
   const id = useId();
   const problem = use(State).fields?.find(({ field }) => field === input.name)?.message;
   return (

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { BarberPole } from './pole.tsx';
+import { BarberPoleSpinner } from './pole.tsx';
 import type { LoadState } from './use-loaded.ts';
 
 interface NoticeProps {
@@ -9,10 +9,10 @@ interface NoticeProps {
 }
 
 /** An empty state, which says why there is no content and what to do. */
-export function Notice({ waits = false, children }: NoticeProps) {
+export function EmptyStateNotice({ waits = false, children }: NoticeProps) {
   return (
     <div className="notice" data-waits={waits || undefined} role="status">
-      <BarberPole turns={waits} />
+      <BarberPoleSpinner turns={waits} />
       <div>{children}</div>
     </div>
   );
@@ -27,12 +27,12 @@ export function LoadFailure({
   readonly children: ReactNode;
 }) {
   return (
-    <Notice>
+    <EmptyStateNotice>
       <p>{children}</p>
       <button type="button" onClick={retry}>
         Try again
       </button>
-    </Notice>
+    </EmptyStateNotice>
   );
 }
 
@@ -44,6 +44,6 @@ export function LoadingPlaceholder({
   readonly what: string;
   readonly loaded: LoadState<unknown>;
 }) {
-  if (!loaded.hasFailed) return <Notice waits>Loading {what} …</Notice>;
+  if (!loaded.hasFailed) return <EmptyStateNotice waits>Loading {what} …</EmptyStateNotice>;
   return <LoadFailure retry={loaded.reload}>Could not load {what}.</LoadFailure>;
 }

@@ -1,4 +1,4 @@
 /** The barber's pole, which turns as a loading indicator. */
-export function BarberPole({ turns = false }: { readonly turns?: boolean }) {
+export function BarberPoleSpinner({ turns = false }: { readonly turns?: boolean }) {
   return <span className="pole" data-turns={turns || undefined} aria-hidden="true" />;
 }

@@ -4,7 +4,7 @@ import { useEffect, useRef } from 'react';
 let isArrival = true;
 
 /** A page's heading. It takes the focus after navigation, for keyboard and screen reader users. */
-export function Title({ children }: { readonly children: string }) {
+export function PageHeading({ children }: { readonly children: string }) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     document.title = `${children} · Barbershop`;

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import {
   anonymousHeaders,
-  badCredentials,
   errorBody,
+  expectedBadTokenResponse,
+  expectedForbiddenResponse,
+  expectedNoTokenResponse,
   expectResponses,
-  noCredentials,
-  notAllowed,
 } from './rows.ts';
 import { type BarbershopFixture, signUpAndSignIn, testPassword, testUserNames } from './stage.ts';
 
@@ -76,7 +76,7 @@ async function answersUsers(stage: BarbershopFixture): Promise<void> {
     [
       'GET',
       '/users/list/all',
-      ...(isLab ? ([200, expect.arrayContaining([inFull])] as const) : notAllowed),
+      ...(isLab ? ([200, expect.arrayContaining([inFull])] as const) : expectedForbiddenResponse),
     ],
     ['GET', '/utilities/check', 400, errorBody('user_id to check was not provided.')],
     ['GET', '/utilities/check?user_id=999999', 400, unknown],
@@ -88,7 +88,7 @@ async function answersUsers(stage: BarbershopFixture): Promise<void> {
   // In lab mode any user may delete any other.
   if (!isLab) {
     await expectResponses(stage, '/authen', anna.headers, [
-      ['DELETE', `/users/delete/${emil.id}`, ...notAllowed],
+      ['DELETE', `/users/delete/${emil.id}`, ...expectedForbiddenResponse],
     ]);
   }
   const ownRating = isLab
@@ -97,7 +97,11 @@ async function answersUsers(stage: BarbershopFixture): Promise<void> {
   await expectResponses(stage, '/authen', emil.headers, [
     ['PATCH', rate(emil.id, 5), ...ownRating],
     ['DELETE', `/users/delete/${emil.id}`, 204, undefined],
-    ['DELETE', `/users/delete/${emil.id}`, ...(isLab ? ([404, unknown] as const) : badCredentials)],
+    [
+      'DELETE',
+      `/users/delete/${emil.id}`,
+      ...(isLab ? ([404, unknown] as const) : expectedBadTokenResponse),
+    ],
     // A revoked token does not block a public route.
     ['GET', '/list/employee', 200, expect.any(Array)],
   ]);
@@ -107,15 +111,15 @@ async function knowsNobody(stage: BarbershopFixture): Promise<void> {
   const fred = await signUpAndSignIn(stage, 'fred', { type: 'employee' });
   for (const nobody of anonymousHeaders(stage)) {
     const open = (status: number, body: unknown) =>
-      stage.isLab ? ([status, body] as const) : noCredentials;
+      stage.isLab ? ([status, body] as const) : expectedNoTokenResponse;
     await expectResponses(stage, '/authen', nobody, [
       ['GET', '/users/list/all', ...open(200, expect.any(Array))],
       ['GET', `/utilities/check?user_id=${fred.id}`, ...open(200, expect.any(Object))],
       ['PATCH', rate(fred.id, 1), ...open(200, expect.any(Object))],
       ['DELETE', `/users/delete/${fred.id}`, ...open(204, undefined)],
-      ['POST', '/authen/refresh', ...noCredentials],
-      ['POST', '/authen/password', ...noCredentials],
-      ['POST', '/authen/signout', ...noCredentials],
+      ['POST', '/authen/refresh', ...expectedNoTokenResponse],
+      ['POST', '/authen/password', ...expectedNoTokenResponse],
+      ['POST', '/authen/signout', ...expectedNoTokenResponse],
     ]);
   }
 }

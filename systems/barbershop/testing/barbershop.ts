@@ -9,7 +9,7 @@ const cli = 'src/cli/bin.mjs';
 const startMs = 60_000;
 
 /** The barbershop as `holdfast up` runs it, on free ports, accessed through its gateway. */
-export class Barbershop {
+export class BarbershopUnderTest {
   readonly #folder: string;
   readonly #gatewayPort: number;
   readonly #up: ServiceProcess;
@@ -17,10 +17,10 @@ export class Barbershop {
   /** `prepare` runs before any process starts. */
   static async start(
     env: Readonly<Record<string, string>> = {},
-    prepare?: (shop: Barbershop) => void,
-  ): Promise<Barbershop> {
+    prepare?: (shop: BarbershopUnderTest) => void,
+  ): Promise<BarbershopUnderTest> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-barbershop-'));
-    const shop = new Barbershop(folder, await freePort());
+    const shop = new BarbershopUnderTest(folder, await freePort());
     await writeFile(shop.#config, shop.#configText(env));
     try {
       prepare?.(shop);

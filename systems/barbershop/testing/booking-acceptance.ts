@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { allDayHours, bookingDate, bookingShortcuts, bookingTimeAt } from './booking.ts';
+import { allDayHours, bookingDate, bookingRequestShortcuts, bookingTimeAt } from './booking.ts';
 import { type BarbershopFixture, signIn, testPassword } from './stage.ts';
-import { visibilityAcceptance } from './visibility-acceptance.ts';
+import { atomicVisibilityAcceptance } from './visibility-acceptance.ts';
 
 /** Appointments and account deletion through the gateway. Barbers must have 4 s to confirm. */
 export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
-  const shop = bookingShortcuts(stage);
+  const shop = bookingRequestShortcuts(stage);
   const timeout = 60_000;
-  visibilityAcceptance(stage);
+  atomicVisibilityAcceptance(stage);
   it('books, confirms, cancels and completes, with notices in the chat', { timeout }, () => confirms(shop));
   it('refuses invalid and unauthorized requests', { timeout }, () => refuses(shop));
   it('frees a slot that is declined or not confirmed in time', { timeout }, () => releases(shop));
@@ -31,7 +31,7 @@ export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 
   );
 }
 
-type Shop = ReturnType<typeof bookingShortcuts>;
+type Shop = ReturnType<typeof bookingRequestShortcuts>;
 const notice = (state: string, hour: number): string =>
   `Appointment ${state}: ${bookingDate} ${hour}:00 (UTC).`;
 const patience = { timeout: 15_000 };

@@ -18,7 +18,7 @@ type Body = any;
 let count = 0;
 
 /** Returns shortcuts for booking and deletion requests through the gateway. */
-export function bookingShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>) {
+export function bookingRequestShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>) {
   async function ask(by: TestUser | undefined, method: string, path: string, body?: object, headers = {}) {
     const response = await fetch(`http://${stage().shop.gateway}${path}`, {
       method,

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
 import { newChat } from './chat-acceptance.ts';
-import { badCredentials, expectResponses } from './rows.ts';
+import { expectedBadTokenResponse, expectResponses } from './rows.ts';
 import { type BarbershopFixture, signUpAndSignIn, type TestUser } from './stage.ts';
 
 const chatInstances = ['chat-1', 'chat-2', 'chat-3'];
 
 /** Tests how services cache users and react when those users change. */
-export function changesGatewayAcceptance(stage: () => BarbershopFixture): void {
+export function userChangeGatewayAcceptance(stage: () => BarbershopFixture): void {
   it('shares a user lookup among all chat instances', () => sharesUsers(stage()));
   it('closes the chat connections of a user who signs out', () => endsSessions(stage()));
   it(
@@ -46,7 +46,9 @@ async function enter(
 async function endsSessions(stage: BarbershopFixture): Promise<void> {
   const { user, inside } = await enter(stage, 'tina');
   await expectResponses(stage, '/authen', user.headers, [['POST', '/authen/signout', 204, undefined]]);
-  await expectResponses(stage, '/chat', user.headers, [['GET', '/chats/list/my', ...badCredentials]]);
+  await expectResponses(stage, '/chat', user.headers, [
+    ['GET', '/chats/list/my', ...expectedBadTokenResponse],
+  ]);
   expect(await inside.closed).toBe(1008);
 }
 

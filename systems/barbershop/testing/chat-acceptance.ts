@@ -1,7 +1,13 @@
 import { must } from 'holdfast/std';
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { anonymousHeaders, errorBody, expectResponses, noCredentials, notAllowed } from './rows.ts';
+import {
+  anonymousHeaders,
+  errorBody,
+  expectedForbiddenResponse,
+  expectedNoTokenResponse,
+  expectResponses,
+} from './rows.ts';
 import { type BarbershopFixture, signUpAndSignIn } from './stage.ts';
 
 const gone = [404, errorBody('Chat not found.')] as const;
@@ -23,7 +29,10 @@ export async function lastChat({ shop, anna }: Pick<BarbershopFixture, 'shop' | 
   return must((JSON.parse(text) as { id: number; identifier: string }[]).at(-1), 'a chat of Anna');
 }
 
-export async function newTicket({ shop, anna }: BarbershopFixture, chatId: number): Promise<string> {
+export async function newWebSocketTicket(
+  { shop, anna }: BarbershopFixture,
+  chatId: number,
+): Promise<string> {
   const { body } = await shop.ask('POST', `/chat/chats/ticket?id=${chatId}`, undefined, anna.headers);
   return String(body.ticket);
 }
@@ -70,7 +79,7 @@ async function answersMembers(stage: BarbershopFixture): Promise<void> {
   const message = expect.stringMatching(/^The instance of chatService running on .+ is alive!$/);
   const start = '/chats/start?employee_id=';
   await expectResponses(stage, '/chat', ben.headers, [
-    ['POST', start + ben.id, ...notAllowed],
+    ['POST', start + ben.id, ...expectedForbiddenResponse],
     ['GET', '/chats/overview', 200, expect.arrayContaining([overview])],
     ['PUT', `/chats/read?id=${id}&seq=1`, 204, undefined],
     ['GET', `/chats/messages?id=${id}`, 200, [expect.objectContaining({ text: 'hello', id: clientId })]],
@@ -81,7 +90,7 @@ async function answersMembers(stage: BarbershopFixture): Promise<void> {
     ['POST', `${start}999999`, 404, errorBody('User not found.')],
     ['POST', start + carl.id, 404, errorBody('This is invalid transaction.')],
     ['GET', '/chats/list/my', 200, list],
-    ['GET', '/chats/list/all', ...(isLab ? ([200, list] as const) : notAllowed)],
+    ['GET', '/chats/list/all', ...(isLab ? ([200, list] as const) : expectedForbiddenResponse)],
     ['GET', `/chats/connect?id=${id}`, 200, [{ connect_url: url }]],
     ['POST', `/chats/ticket?id=${id}`, 201, { ticket: expect.any(String) }],
     ['DELETE', `/chats/delete/${id}`, 204, undefined],
@@ -102,7 +111,7 @@ async function keepsOthersOut(stage: BarbershopFixture): Promise<void> {
     ['POST', `/chats/ticket?id=${id}`, ...gone],
   ]);
   expect(await refusedSocketFrames(url, carl.headers)).toBe(unauthorized);
-  const refused = isLab ? notAllowed : noCredentials;
+  const refused = isLab ? expectedForbiddenResponse : expectedNoTokenResponse;
   const open = (body: unknown) => (isLab ? ([200, body] as const) : refused);
   for (const nobody of anonymousHeaders(stage)) {
     expect(await refusedSocketFrames(url, nobody)).toBe('error: No auth. credentials provided.');
@@ -131,7 +140,7 @@ async function takesTickets(stage: BarbershopFixture): Promise<void> {
   const { shop } = stage;
   const own = await newChat(stage);
   const other = await newChat(stage);
-  const tickets = await Promise.all([own, own, own].map(({ id }) => newTicket(stage, id)));
+  const tickets = await Promise.all([own, own, own].map(({ id }) => newWebSocketTicket(stage, id)));
   const page = new RecordingChatClient(`${own.url}?ticket=${tickets[0]}`, {
     origin: `http://${shop.gateway}`,
   });

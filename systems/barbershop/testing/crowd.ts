@@ -1,6 +1,6 @@
-import { LoadUsers, urlsBehindGateway } from '../load/guests.ts';
+import { LoadTestUserFactory, urlsBehindGateway } from '../load/guests.ts';
 import { ChatClients } from '../load/talk.ts';
-import type { Barbershop } from './barbershop.ts';
+import type { BarbershopUnderTest } from './barbershop.ts';
 
 export interface ChatLoadSize {
   /** The number of customer and employee pairs, and the chats per pair. */
@@ -21,11 +21,11 @@ export class ConcurrentChatUsers {
   #awaited: { readonly count: number; readonly resolve: () => void } | undefined;
 
   static async gather(
-    { gateway }: Pick<Barbershop, 'gateway'>,
+    { gateway }: Pick<BarbershopUnderTest, 'gateway'>,
     size: ChatLoadSize,
   ): Promise<ConcurrentChatUsers> {
     const { pairs, chatsEach, connectionsEach, restMs } = size;
-    const guests = new LoadUsers(urlsBehindGateway(`http://${gateway}`));
+    const guests = new LoadTestUserFactory(urlsBehindGateway(`http://${gateway}`));
     const crowd = new ConcurrentChatUsers();
     const onSent = (): void => crowd.#said();
     // Sign up sequentially, because password hashing is deliberately slow.

@@ -14,7 +14,7 @@ const released = '3a11edb';
 const counts = { authen: 2, chat: 3, booking: 2, analytics: 1 };
 
 /** A barbershop whose instances are replaced one by one, each on its port and with its data. */
-export class Rollout {
+export class RollingUpgradeFixture {
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'holdfast-rollout-'));
   readonly #key = randomUUID();
   readonly #ports = new Map<string, number[]>();

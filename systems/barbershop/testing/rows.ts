@@ -12,9 +12,9 @@ export type RequestCase = readonly [
 ];
 
 export const errorBody = (detail: string) => ({ detail });
-export const notAllowed = [403, errorBody('You are not allowed to do that.')] as const;
-export const noCredentials = [401, errorBody('No auth. credentials provided.')] as const;
-export const badCredentials = [401, errorBody('Invalid auth. credentials.')] as const;
+export const expectedForbiddenResponse = [403, errorBody('You are not allowed to do that.')] as const;
+export const expectedNoTokenResponse = [401, errorBody('No auth. credentials provided.')] as const;
+export const expectedBadTokenResponse = [401, errorBody('Invalid auth. credentials.')] as const;
 
 /** Sends each request to the gateway under a service's prefix, and checks its response. */
 export async function expectResponses(

@@ -3,7 +3,7 @@ import { errorBody } from './rows.ts';
 import type { BarbershopFixture } from './stage.ts';
 
 /** Tests the barbershop's gateway and registry features other than proxying. */
-export function serversAcceptance(stage: () => BarbershopFixture): void {
+export function gatewayAndRegistryAcceptance(stage: () => BarbershopFixture): void {
   it('serves the status routes of the gateway and the registry', () => showsLife(stage()));
   it('accepts registrations in the classic format', () => takesRegistrations(stage()));
   it('balances requests round-robin across instances', () => asksInTurn(stage()));

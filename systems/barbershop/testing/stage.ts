@@ -1,6 +1,6 @@
 import { must } from 'holdfast/std';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { Barbershop } from './barbershop.ts';
+import { BarbershopUnderTest } from './barbershop.ts';
 
 const startMs = 60_000;
 
@@ -18,7 +18,7 @@ export interface TestUser {
 }
 
 export interface BarbershopFixture {
-  readonly shop: Barbershop;
+  readonly shop: BarbershopUnderTest;
   /** Anna and Carl are customers, and Ben is an employee. */
   readonly anna: TestUser;
   readonly ben: TestUser;
@@ -31,11 +31,11 @@ export interface BarbershopFixture {
 export function openBarbershopFixture({
   isLab,
 }: Pick<BarbershopFixture, 'isLab'>): () => BarbershopFixture {
-  let shop: Barbershop | undefined;
+  let shop: BarbershopUnderTest | undefined;
   let stage: BarbershopFixture | undefined;
   beforeAll(async () => {
     // Use the debug level, so that tests see everything that could be logged.
-    shop = await Barbershop.start({ LOG_LEVEL: 'debug', ...(isLab ? { AUTH: 'lab' } : {}) });
+    shop = await BarbershopUnderTest.start({ LOG_LEVEL: 'debug', ...(isLab ? { AUTH: 'lab' } : {}) });
     const place = { shop, isLab };
     const anna = await signUpAndSignIn(place, 'anna');
     const ben = await signUpAndSignIn(place, 'ben', { type: 'employee' });

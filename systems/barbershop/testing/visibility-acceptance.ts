@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { bookingDate, bookingShortcuts, bookingTimeAt } from './booking.ts';
+import { bookingDate, bookingRequestShortcuts, bookingTimeAt } from './booking.ts';
 import { type BarbershopFixture, testPassword } from './stage.ts';
 
 const participants = ['authen', 'chat', 'booking'];
@@ -11,8 +11,8 @@ const participants = ['authen', 'chat', 'booking'];
  * Tests atomic visibility. The test acts as the coordinator, so that it can pause between one participant's
  * commit and the next.
  */
-export function visibilityAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
-  const { newUser, newBarber, book, act, ask, get, reaches } = bookingShortcuts(stage);
+export function atomicVisibilityAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
+  const { newUser, newBarber, book, act, ask, get, reaches } = bookingRequestShortcuts(stage);
 
   async function send(service: string, phase: string, id: string, userId: number): Promise<void> {
     const { shop } = stage();

@@ -18,7 +18,7 @@ const isOld = ({ metadata, incarnation }: Instance): boolean =>
  * prepared deletion has locked, and its writes would never reach the warehouse. It stays in the registry
  * until it has finished its last request, or until its lease ends.
  */
-export class UpgradeGate {
+export class RollingUpgradeGate {
   readonly #views = new Map<string, DiscoveryView>();
   readonly #stops: readonly (() => void)[];
   readonly #known: Promise<unknown>;

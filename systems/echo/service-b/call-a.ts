@@ -8,7 +8,10 @@ import type { CallProtocol } from './via.ts';
 export const callTimeoutMs = 1_000;
 
 /** Returns a function that calls A over HTTP or gRPC, with the same results and errors for both. */
-export function serviceACaller(calls: Calls, via: CallProtocol): (msg: string) => Promise<string> {
+export function createEchoServiceAClient(
+  calls: Calls,
+  via: CallProtocol,
+): (msg: string) => Promise<string> {
   if (via === 'grpc') {
     const client = createClient(ServiceA, calls.transport('echo-a'));
     return async (msg) => echoIn((await client.echo({ msg }, { timeoutMs: callTimeoutMs })).msg);

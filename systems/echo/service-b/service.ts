@@ -1,5 +1,5 @@
 import { defineService } from 'holdfast/service';
-import { clientErrorOf, loggedErrorOf, serviceACaller } from './call-a.ts';
+import { clientErrorOf, createEchoServiceAClient, loggedErrorOf } from './call-a.ts';
 import type { CallProtocol } from './via.ts';
 
 interface CallQuery {
@@ -14,7 +14,7 @@ export function serviceB(options: { readonly via: CallProtocol }) {
     upstreams: ['echo-a'],
     addresses: (env) => ({ 'echo-a': env.SERVICE_A_URL }),
     http(app, { calls, log, host }) {
-      const call = serviceACaller(calls, options.via);
+      const call = createEchoServiceAClient(calls, options.via);
       const target = options.via === 'http' ? { endpoint: '/echo' } : { procedure: 'Echo' };
       app.get<CallQuery>('/call-echo', async (request, reply) => {
         const startedAtMs = host.clock.nowMs();

@@ -1,6 +1,6 @@
 import { Agent } from 'node:http';
 import { callEcho } from '../load/call-echo.ts';
-import { LoadCounter, type LoadResult } from './tally.ts';
+import { type LoadResult, LoadResultCounter } from './tally.ts';
 
 /**
  * Runs simple closed-loop clients, each with one keep-alive connection, until `stop` resolves and each has
@@ -12,7 +12,7 @@ export async function runKeepAliveClients(
   stop: Promise<unknown>,
   atLeast = 0,
 ): Promise<LoadResult> {
-  const tally = new LoadCounter(stop);
+  const tally = new LoadResultCounter(stop);
   const client = async (): Promise<void> => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     for (let turn = 0; tally.isRunning || turn < atLeast; turn++) {

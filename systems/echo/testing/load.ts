@@ -3,10 +3,10 @@ import { createCalls, fixedDiscovery, instanceAt } from 'holdfast/calls';
 import { nodeHost } from 'holdfast/host/node';
 import { Agent, type Dispatcher, request } from 'undici';
 import { ServiceA } from '../gen/service_a_pb.js';
-import { LoadCounter, type LoadResult } from './tally.ts';
+import { type LoadResult, LoadResultCounter } from './tally.ts';
 
 /** Sends echo requests through B at a fixed rate, regardless of the responses, until `stop` settles. */
-export function loadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
+export function runEchoLoadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
   return sendUntil(perS, stop, async (number, dispatcher) => {
     const answer = await request(`${url}?msg=n${number}`, { dispatcher });
     const text = await answer.body.text();
@@ -16,10 +16,10 @@ export function loadUntil(url: string, perS: number, stop: Promise<unknown>): Pr
 }
 
 /**
- * Like `loadUntil`, but with POST requests, which must not be retried once sent. The service has no such
+ * Like `runEchoLoadUntil`, but with POST requests, which must not be retried once sent. The service has no such
  * route, so its 405 proves that the request reached it.
  */
-export function postLoadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
+export function runPostLoadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
   return sendUntil(perS, stop, async (_, dispatcher) => {
     const answer = await request(url, { method: 'POST', body: '{}', dispatcher });
     const text = await answer.body.text();
@@ -28,7 +28,7 @@ export function postLoadUntil(url: string, perS: number, stop: Promise<unknown>)
 }
 
 /** Calls A's Echo over gRPC with a client that never retries. */
-export async function grpcLoadUntil(
+export async function runGrpcLoadUntil(
   address: string,
   perS: number,
   stop: Promise<unknown>,
@@ -55,7 +55,7 @@ async function sendUntil(
 ): Promise<LoadResult> {
   const dispatcher = new Agent({ connections: 128 });
   const pending = new Set<Promise<void>>();
-  const tally = new LoadCounter(stop);
+  const tally = new LoadResultCounter(stop);
   const startedAtMs = performance.now();
   while (tally.isRunning) {
     const due = Math.floor(((performance.now() - startedAtMs) * perS) / 1_000);

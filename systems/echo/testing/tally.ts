@@ -7,7 +7,7 @@ export interface LoadResult {
 }
 
 /** Counts requests and failures until `stop` settles. */
-export class LoadCounter implements LoadResult {
+export class LoadResultCounter implements LoadResult {
   sent = 0;
   readonly failures: string[] = [];
   slowestMs = 0;

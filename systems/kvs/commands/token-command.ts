@@ -2,7 +2,7 @@ import { defineCommand } from './define.ts';
 import { forgetToken, readToken } from './token-file.ts';
 
 /** `holdfast kvs token`: for `curl -H "causal-metadata: $(npx holdfast kvs token)"`. */
-export const tokenCommand = defineCommand({
+export const causalTokenCommand = defineCommand({
   name: 'token',
   summary: 'show the causal metadata that the next command sends; --fresh forgets it',
   usage: '[--fresh]',

@@ -5,7 +5,7 @@ import { reportRefusal, sendToReplica } from './request.ts';
 const usage = '[add|remove <host:port>] [--replica N|host:port]';
 
 /** `holdfast kvs view`: the members that a replica considers alive. */
-export const viewCommand = defineCommand({
+export const clusterViewCommand = defineCommand({
   name: 'view',
   summary: 'show the known, reachable replicas; add or remove one',
   usage,

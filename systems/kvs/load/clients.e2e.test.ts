@@ -5,7 +5,7 @@ import { freePort, until } from 'holdfast/service/testing';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { KvsInstanceProcess } from '../testing/instance.ts';
 import { limits } from '../testing/limits.ts';
-import { StoreClients } from './clients.ts';
+import { KvsLoadClients } from './clients.ts';
 
 let replica: KvsInstanceProcess;
 let front: Server | undefined;
@@ -42,7 +42,7 @@ it('cleanup deletes writes whose response was lost and retries failed deletes', 
   const address = await lossyFront((method) =>
     method === 'PUT' ? 'answer' : method === 'DELETE' && deletes++ < 20 && 'request',
   );
-  const clients = new StoreClients({ addresses: [address], sessions: 2, prefix }).start();
+  const clients = new KvsLoadClients({ addresses: [address], sessions: 2, prefix }).start();
   await until(async () => (await keysLeft(prefix)) > 5, 'something is written');
   await clients.stop();
   await clients.clean();
@@ -52,7 +52,7 @@ it('cleanup deletes writes whose response was lost and retries failed deletes', 
 it('all sessions share one wait for a dead replica, and cleanup reports it', async () => {
   const away = `127.0.0.1:${await freePort()}`;
   const options = { addresses: [replica.address, away], sessions: 30, restMs: 50, settleMaxMs: 2_000 };
-  const clients = new StoreClients({ ...options, prefix: 'away-' }).start();
+  const clients = new KvsLoadClients({ ...options, prefix: 'away-' }).start();
   const areServed = async (): Promise<boolean> => clients.sessions.every(({ answered }) => answered > 0);
   await until(areServed, 'all are served', limits.waitMs);
   await clients.stop();
@@ -74,7 +74,7 @@ it.each([
   const address = await lossyFront(
     (method, url) => method === 'GET' && url.endsWith('s0.0') && reads++ < times && 'request',
   );
-  const clients = new StoreClients({
+  const clients = new KvsLoadClients({
     addresses: [address],
     sessions: 1,
     prefix,

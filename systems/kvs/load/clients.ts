@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 import { type ReplicaRequest, type ReplicaResponse, sendToReplica } from './request.ts';
 import { ClientSession, type SessionOptions } from './session.ts';
 
-export interface ClientsOptions extends Omit<SessionOptions, 'name' | 'history' | 'contested'> {
+export interface KvsLoadClientsOptions extends Omit<SessionOptions, 'name' | 'history' | 'contested'> {
   readonly sessions: number;
   /** The prefix of all their keys and values. They do not touch other keys. */
   readonly prefix?: string | undefined;
@@ -15,7 +15,7 @@ export interface ClientsOptions extends Omit<SessionOptions, 'name' | 'history' 
 }
 
 /** Clients that read and write, with checks of the store's guarantees afterwards. */
-export class StoreClients {
+export class KvsLoadClients {
   readonly sessions: readonly ClientSession[];
   readonly #addresses: readonly string[];
   readonly #contested: readonly string[];
@@ -23,7 +23,7 @@ export class StoreClients {
   readonly #settleMaxMs: number;
   #running: Promise<unknown> = Promise.resolve();
 
-  constructor({ addresses, sessions, prefix = '', settleMaxMs, ...options }: ClientsOptions) {
+  constructor({ addresses, sessions, prefix = '', settleMaxMs, ...options }: KvsLoadClientsOptions) {
     this.#addresses = addresses;
     this.#settleMaxMs = settleMaxMs ?? limits.settleMaxMs;
     this.#contested = ['a', 'b', 'c', 'd', 'e'].map((key) => `${prefix}${key}`);

@@ -1,10 +1,10 @@
 import type { Clients, DrillContext } from 'holdfast/topology';
-import { StoreClients } from './clients.ts';
+import { KvsLoadClients } from './clients.ts';
 import { limits } from './limits.ts';
 
 /** Starts clients that move between replicas and check causal consistency. */
 export async function startClients(context: DrillContext): Promise<Clients> {
-  const clients = new StoreClients({
+  const clients = new KvsLoadClients({
     addresses: context.instancesOf('kvs').map(({ address }) => new URL(address).host),
     sessions: limits.drillSessions,
     prefix: `drill-${Date.now().toString(36)}-`,

@@ -1,7 +1,7 @@
 import { type Dispatcher, request } from 'undici';
 import { limits } from './limits.ts';
 
-export type Method = 'GET' | 'PUT' | 'DELETE';
+export type KvsHttpMethod = 'GET' | 'PUT' | 'DELETE';
 
 /** A replica's response. */
 export interface ReplicaResponse {
@@ -12,7 +12,7 @@ export interface ReplicaResponse {
 export interface ReplicaRequest {
   /** The replica's `host:port`. */
   readonly address: string;
-  readonly method: Method;
+  readonly method: KvsHttpMethod;
   readonly key: string;
   readonly value?: string | undefined;
   /** The client's causal metadata. */

@@ -3,7 +3,7 @@ import type { CausalSession } from 'holdfast/checkers';
 import type { ClientOperation } from 'holdfast/topology';
 import { Agent } from 'undici';
 import { limits } from './limits.ts';
-import { type Method, type ReplicaResponse, sendToReplica } from './request.ts';
+import { type KvsHttpMethod, type ReplicaResponse, sendToReplica } from './request.ts';
 
 export interface SessionOptions {
   readonly name: string;
@@ -106,7 +106,7 @@ export class ClientSession {
   }
 
   /** Returns undefined if there was no response, in which case the request may have been executed. */
-  async #send(method: Method, key: string, value?: string): Promise<ReplicaResponse | undefined> {
+  async #send(method: KvsHttpMethod, key: string, value?: string): Promise<ReplicaResponse | undefined> {
     const { addresses, requestMs } = this.#options;
     const address = addresses[this.#at % addresses.length] as string;
     this.#sinceMs ??= performance.now();

@@ -3,7 +3,7 @@ import type { Address } from 'holdfast/host';
 import { readAddress } from 'holdfast/std';
 
 /** Describes the valid form, for error messages. */
-export const addressForm =
+export const addressFormatHint =
   'host:port, such as 10.0.0.1:8090: a host of letters, digits, ".", "-" and "_", or an IPv6 address in ' +
   'brackets, and a port from 1 to 65535';
 
@@ -20,4 +20,4 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /** The name by which a proxy calls the main instance. */
-export const mainInstance = 'kvs-main';
+export const mainInstanceName = 'kvs-main';

@@ -7,7 +7,7 @@ import { rawJsonMember } from './member-text.ts';
 type Done = (error: Error | null, body?: unknown) => void;
 
 /** A request body of the store's routes: a JSON object and its original text. */
-export interface StoreBody {
+export interface KvsRequestBody {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly text: string;
 }
@@ -16,18 +16,18 @@ export interface StoreBody {
  * Reads bodies as JSON objects, whatever their Content-Type. Keys such as `__proto__` are stored like any
  * other: nothing here is copied from one object into another.
  */
-export function readStoreBodies(app: FastifyInstance): void {
+export function addKvsBodyParser(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (request, sent: Buffer, done: Done) => {
     const bytes = decompressBody(request, sent);
-    const body = bytes instanceof Error ? bytes : parseStoreBody(bytes);
+    const body = bytes instanceof Error ? bytes : parseKvsRequestBody(bytes);
     if (body instanceof Error) done(body);
     else done(null, body);
   });
 }
 
 /** Returns undefined for an empty body, and an `invalid_argument` error for one that is not a JSON object. */
-export function parseStoreBody(bytes: Buffer): StoreBody | HoldfastError | undefined {
+export function parseKvsRequestBody(bytes: Buffer): KvsRequestBody | HoldfastError | undefined {
   if (bytes.length === 0) return undefined;
   const parsed = isUtf8(bytes) ? parseObject(bytes.toString('utf8').replace(/^\ufeff/, '')) : notUtf8;
   return typeof parsed === 'string' ? new HoldfastError('invalid_argument', parsed) : parsed;
@@ -36,7 +36,7 @@ export function parseStoreBody(bytes: Buffer): StoreBody | HoldfastError | undef
 const notUtf8 = 'The body is not JSON: it is not valid UTF-8.';
 
 /** Returns the parsed object, or an error message. */
-function parseObject(text: string): StoreBody | string {
+function parseObject(text: string): KvsRequestBody | string {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -50,12 +50,12 @@ function parseObject(text: string): StoreBody | string {
 }
 
 /** Returns a member of the body, or undefined if the member or the body is missing. */
-export function bodyFieldOf(body: StoreBody | undefined, name: string): unknown {
+export function bodyFieldOf(body: KvsRequestBody | undefined, name: string): unknown {
   return body !== undefined && Object.hasOwn(body.fields, name) ? body.fields[name] : undefined;
 }
 
 /** The value to be stored, as JSON text. */
-export function valueFromBody(body: StoreBody | undefined): string {
+export function valueFromBody(body: KvsRequestBody | undefined): string {
   const text = body === undefined ? undefined : rawJsonMember(body.text, 'value');
   if (text === undefined) {
     throw new HoldfastError('invalid_argument', 'PUT request does not specify a value');

@@ -9,15 +9,18 @@ import {
   variable,
 } from 'holdfast/service';
 import { HoldfastError, must } from 'holdfast/std';
-import { addressForm, parseAddress } from './address.ts';
+import { addressFormatHint, parseAddress } from './address.ts';
 import { limits } from './limits.ts';
 
-const address = variable.custom(addressForm, (text) => parseAddress(text) && text);
+const address = variable.custom(addressFormatHint, (text) => parseAddress(text) && text);
 const schema = {
   SOCKET_ADDRESS: address.optional(),
   FORWARDING_ADDRESS: address.optional(),
   VIEW: variable
-    .custom(`addresses with commas between, each ${addressForm}`, variable.list(address, Infinity).parse)
+    .custom(
+      `addresses with commas between, each ${addressFormatHint}`,
+      variable.list(address, Infinity).parse,
+    )
     .optional(),
   SHARD_COUNT: variable.custom('unset, as sharding is not supported', () => undefined).optional(),
   CAUSAL_WAIT_MS: variable.integer(0, limits.causalWaitMsMax, 'milliseconds').optional(),

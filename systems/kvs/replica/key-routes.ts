@@ -3,26 +3,26 @@ import type { FastifyInstance } from 'fastify';
 import type { CausalStore } from 'holdfast/causal-store';
 import { currentTraceparent, type DirectReply, type DirectRoute } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { parseStoreBody, type StoreBody, valueFromBody } from './body.ts';
+import { type KvsRequestBody, parseKvsRequestBody, valueFromBody } from './body.ts';
 import { limits } from './limits.ts';
-import { causalMetadataOf, checkKey, requiredCopiesOf } from './requests.ts';
-import type { StoreResponder } from './responses.ts';
+import { causalMetadataOf, checkKey, requiredWriteAcksOf } from './requests.ts';
+import type { KvsResponseSender } from './responses.ts';
 
 type KeyHandler = (
   key: string,
-  body: StoreBody | undefined,
+  body: KvsRequestBody | undefined,
   headers: IncomingHttpHeaders,
   reply: DirectReply,
 ) => void;
 
 interface KeyRoute {
   readonly Params: { readonly key: string };
-  readonly Body: StoreBody | undefined;
+  readonly Body: KvsRequestBody | undefined;
 }
 
 interface ListRoute {
   readonly Querystring: Readonly<Record<string, string | readonly string[] | undefined>>;
-  readonly Body: StoreBody | undefined;
+  readonly Body: KvsRequestBody | undefined;
 }
 
 /**
@@ -34,7 +34,7 @@ interface ListRoute {
 export function addKeyRoutes(
   app: FastifyInstance,
   store: CausalStore,
-  responses: StoreResponder,
+  responses: KvsResponseSender,
 ): DirectRoute[] {
   // A standalone store ignores causal metadata.
   const tokenOf = responses.isReplicated ? causalMetadataOf : () => '';
@@ -46,12 +46,12 @@ export function addKeyRoutes(
     },
     PUT(key, body, headers, reply) {
       const value = valueFromBody(body);
-      const copies = requiredCopiesOf(body, headers, store.members);
+      const copies = requiredWriteAcksOf(body, headers, store.members);
       const request = { key, value, copies, traceparent: traceOf(copies), token: tokenOf(body, headers) };
       store.put(request, (result) => responses.send(reply, result));
     },
     DELETE(key, body, headers, reply) {
-      const copies = requiredCopiesOf(body, headers, store.members);
+      const copies = requiredWriteAcksOf(body, headers, store.members);
       const request = { key, copies, traceparent: traceOf(copies), token: tokenOf(body, headers) };
       store.delete(request, (result) => responses.send(reply, result));
     },
@@ -82,7 +82,7 @@ function addKeyRoute(app: FastifyInstance, method: string, handler: KeyHandler):
     handler: ({ params, body, headers }, reply) => handler(checkKey(params.key), body, headers, reply),
   });
   const handle: DirectRoute['handle'] = ({ params, body, headers }, reply) => {
-    const parsed = parseStoreBody(body);
+    const parsed = parseKvsRequestBody(body);
     if (parsed instanceof Error) throw parsed;
     handler(checkKey(params.key ?? ''), parsed, headers, reply);
   };

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type Calls, endToEndHeaders, type ResponseHeaders } from 'holdfast/calls';
 import { HoldfastError } from 'holdfast/std';
-import { mainInstance } from './address.ts';
+import { mainInstanceName } from './address.ts';
 import { limits } from './limits.ts';
 import { sendJson } from './responses.ts';
 
@@ -26,7 +26,7 @@ async function pass(calls: Calls, request: FastifyRequest, reply: FastifyReply):
   const abandon = (): void => gone.abort();
   reply.raw.once('close', abandon);
   try {
-    const response = await calls.request(mainInstance, {
+    const response = await calls.request(mainInstanceName, {
       method: request.method,
       path: request.raw.url as string,
       headers: Object.fromEntries(passedOn(request.headers).map(([name, value]) => [name, String(value)])),

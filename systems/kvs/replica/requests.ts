@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast/std';
-import { bodyFieldOf, type StoreBody } from './body.ts';
+import { bodyFieldOf, type KvsRequestBody } from './body.ts';
 import { limits } from './limits.ts';
 
 /** Parses the key, metadata and copies of a request. Invalid input throws `invalid_argument`. */
@@ -26,14 +26,14 @@ function isTooLong(key: string): boolean {
 const notOurs = '?';
 
 /** Returns the client's causal metadata, or the empty string. The body takes precedence over the header. */
-export function causalMetadataOf(body: StoreBody | undefined, headers: IncomingHttpHeaders): string {
+export function causalMetadataOf(body: KvsRequestBody | undefined, headers: IncomingHttpHeaders): string {
   const given = bodyFieldOf(body, 'causal-metadata') ?? headers['causal-metadata'] ?? '';
   return typeof given === 'string' ? given : notOurs;
 }
 
 /** Returns the number of disks that must have a write before it is confirmed. */
-export function requiredCopiesOf(
-  body: StoreBody | undefined,
+export function requiredWriteAcksOf(
+  body: KvsRequestBody | undefined,
   headers: IncomingHttpHeaders,
   members: number,
 ): number | undefined {

@@ -19,7 +19,7 @@ const texts = {
 } as const;
 
 /** Sends the store's results as HTTP responses. A standalone store sends no metadata. */
-export class StoreResponder {
+export class KvsResponseSender {
   readonly isReplicated: boolean;
 
   constructor(options: { readonly isReplicated: boolean }) {

@@ -1,14 +1,14 @@
 import type { FastifyInstance } from 'fastify';
 import { openStore } from 'holdfast/replicas';
 import { defineService, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
-import { mainInstance } from './address.ts';
-import { readStoreBodies } from './body.ts';
+import { mainInstanceName } from './address.ts';
+import { addKvsBodyParser } from './body.ts';
 import type { InstanceMode, KvsEnvironment } from './environment.ts';
 import { addKeyRoutes } from './key-routes.ts';
 import { addStatelessRoutes } from './plain-routes.ts';
-import { StoreResponder } from './responses.ts';
+import { KvsResponseSender } from './responses.ts';
 import { addVersionRoute } from './version-route.ts';
-import { addViewRoutes } from './view-routes.ts';
+import { addMembershipRoutes } from './view-routes.ts';
 
 export interface KvsOptions {
   readonly environment: KvsEnvironment;
@@ -24,8 +24,8 @@ export function kvsService({ environment, end }: KvsOptions): ServiceDefinition 
     return defineService({
       ...definition,
       // There is only one main instance, so ejecting it gains nothing.
-      upstreams: { [mainInstance]: { eject: false } },
-      addresses: () => ({ [mainInstance]: `http://${mode.to}` }),
+      upstreams: { [mainInstanceName]: { eject: false } },
+      addresses: () => ({ [mainInstanceName]: `http://${mode.to}` }),
       async http(app, { calls, log }) {
         const { addProxyRoutes } = await import('./proxy-routes.ts');
         addProxyRoutes(app, calls);
@@ -54,10 +54,10 @@ async function addStore(
   const place = { address: mode.address, members: isReplicated ? mode.members : [], folder };
   const store = await openStore(app, context, { ...place, causalWaitMs, antiEntropyMs, onFatal: end });
   app.register(async (scope) => {
-    readStoreBodies(scope);
-    const routes = addKeyRoutes(scope, store, new StoreResponder({ isReplicated }));
+    addKvsBodyParser(scope);
+    const routes = addKeyRoutes(scope, store, new KvsResponseSender({ isReplicated }));
     await context.serveDirectly?.(routes);
-    if (isReplicated) addViewRoutes(scope, store, context);
+    if (isReplicated) addMembershipRoutes(scope, store, context);
     addVersionRoute(scope, store, context);
   });
   if (!isReplicated) return;

@@ -2,16 +2,16 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { CausalStore, ViewChangeResult } from 'holdfast/causal-store';
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { addressForm, parseAddress } from './address.ts';
-import { bodyFieldOf, type StoreBody } from './body.ts';
+import { addressFormatHint, parseAddress } from './address.ts';
+import { bodyFieldOf, type KvsRequestBody } from './body.ts';
 import { sendJson, sendRefusal, sendUnknownOutcome } from './responses.ts';
 
 interface ViewRoute {
-  readonly Body: StoreBody | undefined;
+  readonly Body: KvsRequestBody | undefined;
 }
 
 /** Adds the membership routes. Changes require the cluster key, if there is one. */
-export function addViewRoutes(
+export function addMembershipRoutes(
   app: FastifyInstance,
   store: CausalStore,
   { requireKey }: Pick<ServiceContext, 'requireKey'>,
@@ -66,7 +66,7 @@ function send(reply: FastifyReply, result: ViewChangeResult, address: string, pr
   else sendJson(reply, 404, '{"error":"View has no such replica"}');
 }
 
-function textIn(body: StoreBody | undefined): string {
+function textIn(body: KvsRequestBody | undefined): string {
   const address = bodyFieldOf(body, 'socket-address');
   if (typeof address !== 'string' || !address.isWellFormed()) {
     throw new HoldfastError('invalid_argument', 'Send the replica as {"socket-address":"10.0.0.1:8090"}');
@@ -75,7 +75,7 @@ function textIn(body: StoreBody | undefined): string {
 }
 
 function noAddress(): HoldfastError {
-  return new HoldfastError('invalid_argument', `A socket address is ${addressForm}`);
+  return new HoldfastError('invalid_argument', `A socket address is ${addressFormatHint}`);
 }
 
 function refuse(reply: FastifyReply, { why }: Extract<ViewChangeResult, { kind: 'refused' }>): void {

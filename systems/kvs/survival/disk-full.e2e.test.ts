@@ -1,7 +1,13 @@
 import path from 'node:path';
 import { freePort, mayMount, SmallDisk, until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { deleteKey, get, KvsTestCluster, put, responseCausalMetadataOf } from '../testing/cluster.ts';
+import {
+  deleteKey,
+  getKeyValue,
+  KvsTestCluster,
+  putKeyValue,
+  responseCausalMetadataOf,
+} from '../testing/cluster.ts';
 import { KvsInstanceProcess } from '../testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
@@ -25,11 +31,11 @@ it('an injected full disk refuses writes and recovers', async () => {
   const [full, other] = [cluster.at(0), cluster.at(1)];
   await full.inject({ kind: 'disk', full: true });
   const written = await filled(full);
-  expect((await put(full, 'refused', 1)).status).toBe(507);
+  expect((await putKeyValue(full, 'refused', 1)).status).toBe(507);
   await full.heal();
-  await until(async () => (await put(full, 'later', 1)).status < 300, 'writes are taken again');
+  await until(async () => (await putKeyValue(full, 'later', 1)).status < 300, 'writes are taken again');
   for (const key of written) {
-    await until(async () => (await get(other, key)).status === 200, `${key} is replicated`);
+    await until(async () => (await getKeyValue(other, key)).status === 200, `${key} is replicated`);
   }
 }, 240_000);
 
@@ -38,7 +44,7 @@ async function filled(replica: KvsInstanceProcess): Promise<readonly string[]> {
   const written: string[] = [];
   for (;;) {
     const key = `k${written.length}`;
-    const told = await put(replica, key, `${written.length} ${value}`);
+    const told = await putKeyValue(replica, key, `${written.length} ${value}`);
     if (told.status !== 201) {
       // 504 means that the write is pending and may still complete once space is freed.
       expect([504, 507]).toContain(told.status);
@@ -67,7 +73,7 @@ async function twoReplicas(folder: string): Promise<[KvsInstanceProcess, KvsInst
 
 async function expectAll(replica: KvsInstanceProcess, keys: readonly string[]): Promise<void> {
   for (const key of keys) {
-    const { status, body } = await get(replica, key);
+    const { status, body } = await getKeyValue(replica, key);
     expect([status, body.value]).toEqual([200, `${key.slice(1)} ${value}`]);
   }
 }
@@ -82,25 +88,30 @@ async function refusesAndHeals(): Promise<void> {
   const written = await filled(full);
   await full.line(/The disk is full/);
   const refused = [
-    await put(full, 'k0', 'changed'),
+    await putKeyValue(full, 'k0', 'changed'),
     await deleteKey(full, 'k0'),
     await full.ask('PUT', '/view', { 'socket-address': '127.0.0.1:9' }),
   ];
   expect(refused.map(({ status }) => status)).toEqual([507, 507, 507]);
   expect(refused[0]?.headers.get('retry-after')).toMatch(/^\d+$/);
   await expectAll(full, written);
-  const elsewhere = responseCausalMetadataOf(await put(other, 'elsewhere', 1));
-  expect((await get(full, 'elsewhere', elsewhere)).status).toBe(503);
+  const elsewhere = responseCausalMetadataOf(await putKeyValue(other, 'elsewhere', 1));
+  expect((await getKeyValue(full, 'elsewhere', elsewhere)).status).toBe(503);
 
   disk.resize(largeMib);
-  const isBack = async (): Promise<boolean> => (await put(full, 'later', 1)).status < 300;
+  const isBack = async (): Promise<boolean> => (await putKeyValue(full, 'later', 1)).status < 300;
   await until(isBack, 'writes are taken again, without a restart', limits.waitMs);
-  const hasOther = async (): Promise<boolean> => (await get(full, 'elsewhere', elsewhere)).status === 200;
+  const hasOther = async (): Promise<boolean> =>
+    (await getKeyValue(full, 'elsewhere', elsewhere)).status === 200;
   await until(hasOther, 'what was written elsewhere arrives', limits.waitMs);
   await full.kill();
   await full.start();
   await expectAll(full, written);
   const last = written.at(-1) as string;
-  await until(async () => (await get(other, last)).status === 200, 'all is replicated', limits.waitMs);
+  await until(
+    async () => (await getKeyValue(other, last)).status === 200,
+    'all is replicated',
+    limits.waitMs,
+  );
   await expectAll(other, written);
 }

@@ -4,13 +4,13 @@ import { until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import {
   fetchClusterView,
-  get,
+  getKeyValue,
   KvsTestCluster,
-  put,
+  putKeyValue,
   responseCausalMetadataOf,
 } from '../testing/cluster.ts';
 import type { Environment, KvsInstanceProcess } from '../testing/instance.ts';
-import { TrackingClient } from './testing/expected.ts';
+import { ExpectedValueTrackingClient } from './testing/expected.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests replicas that return with an old copy of their disk, an empty disk, or after a long absence. */
@@ -20,13 +20,13 @@ let all: readonly KvsInstanceProcess[];
 let first: KvsInstanceProcess;
 let second: KvsInstanceProcess;
 let third: KvsInstanceProcess;
-let expected: TrackingClient;
+let expected: ExpectedValueTrackingClient;
 
 async function start(environment: Environment = {}): Promise<void> {
   cluster = await KvsTestCluster.start(3, environment);
   all = cluster.replicas;
   [first, second, third] = all as [KvsInstanceProcess, KvsInstanceProcess, KvsInstanceProcess];
-  expected = new TrackingClient(cluster);
+  expected = new ExpectedValueTrackingClient(cluster);
 }
 
 afterEach(() => cluster?.stop());
@@ -93,17 +93,17 @@ it('peers reject a replica whose clock is eleven years ahead until its disk is w
   await start();
   await expected.write('k', 30, all);
   await third.inject({ kind: 'clock', offsetMs: 11 * 365 * 24 * 60 * 60_000 });
-  const absurd = await put(third, 'absurd', 1);
+  const absurd = await putKeyValue(third, 'absurd', 1);
   expect(absurd.status).toBe(201);
   for (const replica of [first, second]) await replica.line(/sends stamps years ahead/);
   await expected.write('k', 30, [first, second]);
   for (const replica of [first, second]) {
-    expect((await get(replica, 'absurd', responseCausalMetadataOf(absurd))).status).toBe(503);
-    expect((await get(replica, 'absurd')).status).toBe(404);
+    expect((await getKeyValue(replica, 'absurd', responseCausalMetadataOf(absurd))).status).toBe(503);
+    expect((await getKeyValue(replica, 'absurd')).status).toBe(404);
   }
   // It keeps receiving the other replicas' writes.
   await until(
-    async () => (await get(third, 'k29')).status === 200,
+    async () => (await getKeyValue(third, 'k29')).status === 200,
     'it has what the others wrote',
     limits.waitMs,
   );
@@ -113,7 +113,7 @@ it('peers reject a replica whose clock is eleven years ahead until its disk is w
   await third.start();
   await expected.write('k', 30, all);
   await expected.check();
-  expect((await get(third, 'absurd')).status).toBe(404);
+  expect((await getKeyValue(third, 'absurd')).status).toBe(404);
 });
 
 it('deletes missed by a dead replica stay deleted and are collected once it returns', async () => {
@@ -139,7 +139,7 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   await cluster.isolate(third);
   for (const replica of [first, second]) await replica.line(new RegExp(`cut off peer=${third.address}`));
   // Only the third replica acknowledges these, before and after the deletes that its peers collect.
-  expect((await put(third, 'early', 'of the third')).status).toBe(201);
+  expect((await putKeyValue(third, 'early', 'of the third')).status).toBe(201);
   await first.ask('DELETE', '/view', { 'socket-address': third.address });
   await until(
     async () => !(await fetchClusterView(second)).includes(third.address),
@@ -148,8 +148,8 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   );
   await expected.delete('k', 25, [first, second]);
   for (const replica of [first, second]) await replica.line(/deletes forgotten/);
-  const late = responseCausalMetadataOf(await put(third, 'late', 'of the third'));
-  expect((await put(third, 'k40', 'of the third', late)).status).toBe(200);
+  const late = responseCausalMetadataOf(await putKeyValue(third, 'late', 'of the third'));
+  expect((await putKeyValue(third, 'k40', 'of the third', late)).status).toBe(200);
 
   await third.kill();
   await Promise.all([first.heal(), second.heal()]);
@@ -158,11 +158,12 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   await cluster.whole();
   expect(await setAside(cluster.folderOf(third))).toEqual(['early']);
   for (const replica of all) {
-    const has = async (): Promise<boolean> => (await get(replica, 'late')).body.value === 'of the third';
+    const has = async (): Promise<boolean> =>
+      (await getKeyValue(replica, 'late')).body.value === 'of the third';
     await until(has, 'what came later is handed in', limits.waitMs);
-    expect((await get(replica, 'k40')).body.value).toBe('of the third');
-    expect((await get(replica, 'early')).status).toBe(404);
-    expect((await get(replica, 'k10')).status).toBe(404);
+    expect((await getKeyValue(replica, 'k40')).body.value).toBe('of the third');
+    expect((await getKeyValue(replica, 'early')).status).toBe(404);
+    expect((await getKeyValue(replica, 'k10')).status).toBe(404);
   }
 });
 

@@ -1,10 +1,10 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { get, KvsTestCluster, put, responseCausalMetadataOf } from '../testing/cluster.ts';
+import { getKeyValue, KvsTestCluster, putKeyValue, responseCausalMetadataOf } from '../testing/cluster.ts';
 import type { KvsInstanceProcess } from '../testing/instance.ts';
 import { sendRawBytes } from './testing/raw.ts';
 import { newId } from './testing/rogue-peer.ts';
-import { concatBytes, encodeId, encodeVector, hugeNumber, u8, varint } from './testing/wire.ts';
+import { concatBytes, encodeId, encodeUint8, encodeVector, varint, wireNumberMax } from './testing/wire.ts';
 
 /** Tests that each malformed request to a replica's port is refused without side effects. */
 
@@ -25,31 +25,34 @@ const refusedMs = 5_000;
 /** Checks that writes still replicate and that no replica has logged a crash. */
 async function expectWell(): Promise<void> {
   const key = `well-${newId()}`;
-  const written = await put(replica, key, key);
+  const written = await putKeyValue(replica, key, key);
   expect(written.status).toBe(201);
-  const arrives = async () => (await get(other, key, responseCausalMetadataOf(written))).body.value === key;
+  const arrives = async () =>
+    (await getKeyValue(other, key, responseCausalMetadataOf(written))).body.value === key;
   await until(arrives, 'what is written arrives');
   for (const each of cluster.replicas)
     expect(each.lines.join('\n')).not.toMatch(/FATAL|ERROR.*(stack|assert)/);
 }
 
 function token(...dots: readonly (readonly [string, number])[]): string {
-  return concatBytes(u8(1), varint(1), varint(0), encodeVector(dots)).toString('base64url');
+  return concatBytes(encodeUint8(1), varint(1), varint(0), encodeVector(dots)).toString('base64url');
 }
 
 async function strangeTokens(): Promise<readonly unknown[]> {
-  const own = responseCausalMetadataOf(await put(replica, 'own', 1)) as string;
+  const own = responseCausalMetadataOf(await putKeyValue(replica, 'own', 1)) as string;
   const ownOrigin = Buffer.from(own, 'base64url').toString('hex').slice(8, 24);
   const many = Array.from({ length: 5_000 }, () => [newId(), 1] as const);
   return [
     token([newId(), 1]),
-    token([newId(), hugeNumber]),
-    token([ownOrigin, hugeNumber]),
+    token([newId(), wireNumberMax]),
+    token([ownOrigin, wireNumberMax]),
     token([ownOrigin, 1], [ownOrigin, 2]),
     token(...many),
     token(...many.slice(0, 4_000)),
-    concatBytes(u8(1), varint(1), varint(7), encodeVector([[ownOrigin, 1]])).toString('base64url'),
-    concatBytes(u8(1), varint(1), varint(0), varint(hugeNumber), encodeId(ownOrigin)).toString('base64url'),
+    concatBytes(encodeUint8(1), varint(1), varint(7), encodeVector([[ownOrigin, 1]])).toString('base64url'),
+    concatBytes(encodeUint8(1), varint(1), varint(0), varint(wireNumberMax), encodeId(ownOrigin)).toString(
+      'base64url',
+    ),
     own.slice(0, -3),
     `${own}AAAA`,
     `${own}=`,
@@ -77,7 +80,7 @@ describe('forged causal metadata', () => {
         expect(performance.now() - startedMs).toBeLessThan(refusedMs);
       }
     }
-    expect((await get(replica, 'own')).body.value).toBe(1);
+    expect((await getKeyValue(replica, 'own')).body.value).toBe(1);
     await expectWell();
   }, 60_000);
 });

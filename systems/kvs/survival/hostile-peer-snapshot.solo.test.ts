@@ -3,22 +3,22 @@ import { Prng } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   fetchClusterView,
-  get,
+  getKeyValue,
   KvsTestCluster,
-  put,
+  putKeyValue,
   responseCausalMetadataOf,
 } from '../testing/cluster.ts';
 import type { KvsInstanceProcess } from '../testing/instance.ts';
 import {
-  claimEntry,
-  finalChunk,
-  incarnationEntry,
+  encodeFinalSnapshotChunk,
+  encodeIncarnationEntry,
+  encodeMemberEntry,
+  encodeProgressReportEntry,
+  encodeSnapshotWritesChunk,
   lengthPrefixed,
-  memberEntry,
   sendSnapshot,
   singleChunkSnapshot,
   snapshotHeader,
-  writesChunk,
 } from './testing/lies.ts';
 import { limits } from './testing/limits.ts';
 import { mutateBytes } from './testing/mutation.ts';
@@ -29,10 +29,10 @@ import {
   encodeMemberChange,
   encodeRecord,
   encodeText,
-  hugeNumber,
   recordKinds,
   type TestRecordHead,
   varint,
+  wireNumberMax,
 } from './testing/wire.ts';
 
 /**
@@ -56,14 +56,14 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop());
 
 async function asMember(attack: (rogue: RoguePeer) => Promise<void>): Promise<void> {
-  const kept = await put(target, `kept-${newId()}`, 'kept');
+  const kept = await putKeyValue(target, `kept-${newId()}`, 'kept');
   const rogue = await RoguePeer.connect({ target: target.address });
   await rogue
     .enter()
     .then(() => attack(rogue))
     .finally(() => rogue.close());
   await expectHealthyReplicas(cluster);
-  expect((await get(target, 'rogue', responseCausalMetadataOf(kept))).status).toBe(404);
+  expect((await getKeyValue(target, 'rogue', responseCausalMetadataOf(kept))).status).toBe(404);
   await target.ask('DELETE', '/view', { 'socket-address': rogue.address });
   for (const replica of cluster.replicas) {
     const isOut = async () => !(await fetchClusterView(replica)).includes(rogue.address);
@@ -82,14 +82,16 @@ function write(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): Buffer 
 
 /** Returns a replica's incarnation and last sequence, read from one of its tokens. */
 async function lastOf(replica: KvsInstanceProcess): Promise<readonly [origin: string, sequence: number]> {
-  const { body } = await put(replica, 'own', 1);
+  const { body } = await putKeyValue(replica, 'own', 1);
   const token = Buffer.from(body['causal-metadata'] as string, 'base64url');
   const sequence = token.subarray(12).reduce((sum, byte, at) => sum + (byte & 0x7f) * 0x80 ** at, 0);
   return [token.subarray(4, 12).toString('hex'), sequence];
 }
 
 /** These are built before the link opens, because building them takes longer than a peer may be silent. */
-const manyOrigins = finalChunk(concatBytes(varint(0), snapshotHeader({ applied: origins(200_000) })));
+const manyOrigins = encodeFinalSnapshotChunk(
+  concatBytes(varint(0), snapshotHeader({ applied: origins(200_000) })),
+);
 const moreThanAStoreTakes = singleChunkSnapshot([], { applied: origins(130_000) });
 
 describe('an invalid snapshot from a member', () => {
@@ -97,36 +99,46 @@ describe('an invalid snapshot from a member', () => {
     ['nothing', () => Buffer.alloc(0)],
     ['garbage', () => Buffer.alloc(1_000, 0xff)],
     ['a chunk of unknown kind', () => Buffer.of(9, 0)],
-    ['an end of unknown kind', () => concatBytes(writesChunk([]), varint(0), Buffer.of(9, 1, 2))],
-    ['an end with nothing in it', () => finalChunk(Buffer.alloc(0))],
+    [
+      'an end of unknown kind',
+      () => concatBytes(encodeSnapshotWritesChunk([]), varint(0), Buffer.of(9, 1, 2)),
+    ],
+    ['an end with nothing in it', () => encodeFinalSnapshotChunk(Buffer.alloc(0))],
     ['a truncated write', (rogue) => singleChunkSnapshot([write(rogue)]).subarray(0, 20)],
     [
       'a write with an impossible length',
-      (rogue) => concatBytes(writesChunk([]), varint(hugeNumber), write(rogue)),
+      (rogue) => concatBytes(encodeSnapshotWritesChunk([]), varint(wireNumberMax), write(rogue)),
     ],
     [
       'a record that is not a write',
       (rogue) => singleChunkSnapshot([encodeMemberChange(headOf(rogue), other.address, false)]),
     ],
     ['a record of unknown kind', (rogue) => singleChunkSnapshot([encodeRecord(77, headOf(rogue))])],
-    ['a stamp out of range', (rogue) => singleChunkSnapshot([write(rogue, { stamp: hugeNumber })])],
-    ['a dot out of range', (rogue) => singleChunkSnapshot([write(rogue, { sequence: hugeNumber })])],
+    ['a stamp out of range', (rogue) => singleChunkSnapshot([write(rogue, { stamp: wireNumberMax })])],
+    ['a dot out of range', (rogue) => singleChunkSnapshot([write(rogue, { sequence: wireNumberMax })])],
     [
       'a maximum stamp out of range',
-      (rogue) => singleChunkSnapshot([write(rogue)], { stampMax: hugeNumber }),
+      (rogue) => singleChunkSnapshot([write(rogue)], { stampMax: wireNumberMax }),
     ],
-    ['a horizon out of range', (rogue) => singleChunkSnapshot([write(rogue)], { horizon: hugeNumber })],
+    ['a horizon out of range', (rogue) => singleChunkSnapshot([write(rogue)], { horizon: wireNumberMax })],
     ['a truncated header', (rogue) => singleChunkSnapshot([write(rogue)], { lives: [Buffer.of(1)] })],
-    ['a vector of more origins than bytes', () => finalChunk(concatBytes(varint(0), varint(hugeNumber)))],
+    [
+      'a vector of more origins than bytes',
+      () => encodeFinalSnapshotChunk(concatBytes(varint(0), varint(wireNumberMax))),
+    ],
     ['a vector of too many origins', () => manyOrigins],
     [
       'a list length beyond the data',
-      () => finalChunk(concatBytes(varint(0), snapshotHeader().subarray(0, 5), varint(2 ** 40))),
+      () =>
+        encodeFinalSnapshotChunk(concatBytes(varint(0), snapshotHeader().subarray(0, 5), varint(2 ** 40))),
     ],
-    ['a sequence out of range', () => singleChunkSnapshot([], { applied: [[newId(), hugeNumber]] })],
+    ['a sequence out of range', () => singleChunkSnapshot([], { applied: [[newId(), wireNumberMax]] })],
     [
       'a claim out of range',
-      () => singleChunkSnapshot([], { steps: [claimEntry(newId(), newId(), 1, sequenceMax + 1)] }),
+      () =>
+        singleChunkSnapshot([], {
+          steps: [encodeProgressReportEntry(newId(), newId(), 1, sequenceMax + 1)],
+        }),
     ],
     ['more origins than a store takes', () => moreThanAStoreTakes],
     ['a write of another group', (rogue) => singleChunkSnapshot([write(rogue, { group: 7 })])],
@@ -140,26 +152,32 @@ describe('an invalid snapshot from a member', () => {
     [
       'an incarnation with a stamp out of range',
       (rogue) =>
-        singleChunkSnapshot([], { lives: [incarnationEntry(rogue.origin, newId(), 1, hugeNumber)] }),
+        singleChunkSnapshot([], {
+          lives: [encodeIncarnationEntry(rogue.origin, newId(), 1, wireNumberMax)],
+        }),
     ],
     [
       'a member change with a stamp out of range',
       (rogue) =>
         singleChunkSnapshot([], {
-          members: [memberEntry(other.address, false, { stamp: hugeNumber, origin: rogue.origin })],
+          members: [
+            encodeMemberEntry(other.address, false, { stamp: wireNumberMax, origin: rogue.origin }),
+          ],
         }),
     ],
     [
       'a member change with a rank above the operator rank',
       (rogue) =>
         singleChunkSnapshot([], {
-          members: [memberEntry(other.address, false, { rank: 255, stamp: 1, origin: rogue.origin })],
+          members: [encodeMemberEntry(other.address, false, { rank: 255, stamp: 1, origin: rogue.origin })],
         }),
     ],
     [
       'a member without an address',
       () =>
-        singleChunkSnapshot([], { members: [memberEntry('nowhere', true, { stamp: 1, origin: newId() })] }),
+        singleChunkSnapshot([], {
+          members: [encodeMemberEntry('nowhere', true, { stamp: 1, origin: newId() })],
+        }),
     ],
   ])(
     'an invalid snapshot closes the link: %s',
@@ -184,7 +202,7 @@ describe('an invalid snapshot from a member', () => {
 
   it('a snapshot closes the link when its header never ends', async () => {
     await asMember(async (rogue) => {
-      const piece = lengthPrefixed(finalChunk(Buffer.alloc(3 * mib), false));
+      const piece = lengthPrefixed(encodeFinalSnapshotChunk(Buffer.alloc(3 * mib), false));
       await sendSnapshot(
         rogue,
         Array.from({ length: 40 }, () => piece),
@@ -227,7 +245,7 @@ describe('an incomplete or unsolicited snapshot stream', () => {
       /.*/,
     ],
     ['half a length', () => [Buffer.of(1, 0)], /.*/],
-    ['writes without an end', (rogue) => [lengthPrefixed(writesChunk([write(rogue)]))], /.*/],
+    ['writes without an end', (rogue) => [lengthPrefixed(encodeSnapshotWritesChunk([write(rogue)]))], /.*/],
     ['nothing at all', () => [], /.*/],
   ])(
     'an incomplete or unsolicited snapshot does no harm: %s',
@@ -241,7 +259,9 @@ describe('an incomplete or unsolicited snapshot stream', () => {
 
   it('a snapshot stream times out when it stays open', async () => {
     await asMember(async (rogue) => {
-      const told = sendSnapshot(rogue, [lengthPrefixed(writesChunk([write(rogue)]))], { staysOpen: true });
+      const told = sendSnapshot(rogue, [lengthPrefixed(encodeSnapshotWritesChunk([write(rogue)]))], {
+        staysOpen: true,
+      });
       expect(await told).toMatch(/for too long/);
     });
   }, 60_000);
@@ -271,7 +291,7 @@ describe('a snapshot with false metadata', () => {
       async () => {
         const [origin] = await lastOf(other);
         return singleChunkSnapshot([], {
-          lives: [incarnationEntry(origin, newId(), hugeNumber, Date.now() * 1024)],
+          lives: [encodeIncarnationEntry(origin, newId(), wireNumberMax, Date.now() * 1024)],
         });
       },
     ],
@@ -281,8 +301,8 @@ describe('a snapshot with false metadata', () => {
         const [origin] = await lastOf(other);
         const [own] = await lastOf(target);
         const steps = [
-          claimEntry(origin, own, sequenceMax, sequenceMax),
-          claimEntry(own, origin, 1, sequenceMax),
+          encodeProgressReportEntry(origin, own, sequenceMax, sequenceMax),
+          encodeProgressReportEntry(own, origin, 1, sequenceMax),
         ];
         return singleChunkSnapshot([], { steps, claims: [[origin, 2 ** 47]] });
       },
@@ -299,12 +319,12 @@ describe('a snapshot with false metadata', () => {
 });
 
 it('a replica still accepts a valid snapshot after the invalid ones', async () => {
-  const written = await put(other, 'honest', 'yes');
+  const written = await putKeyValue(other, 'honest', 'yes');
   await target.kill();
   await cluster.wipe(target);
   await target.start();
   const arrives = async () =>
-    (await get(target, 'honest', responseCausalMetadataOf(written))).body.value === 'yes';
+    (await getKeyValue(target, 'honest', responseCausalMetadataOf(written))).body.value === 'yes';
   await until(arrives, 'the snapshot arrives', limits.waitMs);
   expect(target.lines.join('\n')).toMatch(/ joining /);
   await cluster.whole(limits.waitMs);

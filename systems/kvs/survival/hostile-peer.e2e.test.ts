@@ -3,9 +3,9 @@ import { Prng } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   fetchClusterView,
-  get,
+  getKeyValue,
   KvsTestCluster,
-  put,
+  putKeyValue,
   responseCausalMetadataOf,
 } from '../testing/cluster.ts';
 import type { KvsInstanceProcess } from '../testing/instance.ts';
@@ -16,18 +16,18 @@ import { expectHealthyReplicas } from './testing/well.ts';
 import {
   concatBytes,
   encodeId,
+  encodeIncarnationStart,
   encodeMemberChange,
-  encodeOpening,
   encodeRecord,
   encodeRecords,
   encodeText,
+  encodeUint8,
   encodeVector,
-  hugeNumber,
   messageKinds,
   recordKinds,
   type TestRecordHead,
-  u8,
   varint,
+  wireNumberMax,
 } from './testing/wire.ts';
 
 /**
@@ -65,7 +65,7 @@ describe('a peer that was not admitted', () => {
   it.each<[string, (rogue: RoguePeer) => void]>([
     ['greets as another group', (rogue) => rogue.greet([], { group: 7 })],
     ['greets with 100,000 origins', (rogue) => rogue.greet(origins(100_000))],
-    ['greets with sequences out of range', (rogue) => rogue.greet([[newId(), hugeNumber]])],
+    ['greets with sequences out of range', (rogue) => rogue.greet([[newId(), wireNumberMax]])],
     [
       'sends unrequested records',
       (rogue) => rogue.say(messageKinds.records, encodeRecords(1, [Buffer.alloc(9)])),
@@ -75,7 +75,7 @@ describe('a peer that was not admitted', () => {
     ['says the replica must rejoin', (rogue) => strange(rogue, 'rejoin')],
     [
       'acknowledges records that it never received',
-      (rogue) => rogue.say(messageKinds.ack, concatBytes(encodeId(newId()), varint(hugeNumber))),
+      (rogue) => rogue.say(messageKinds.ack, concatBytes(encodeId(newId()), varint(wireNumberMax))),
     ],
     [
       'pulls all records',
@@ -90,7 +90,7 @@ describe('a peer that was not admitted', () => {
     'an unadmitted peer does no harm when it %s',
     async (_, attack) => {
       const key = `kept-${newId()}`;
-      const kept = await put(target, key, 1);
+      const kept = await putKeyValue(target, key, 1);
       await asRogue(async (rogue) => {
         attack(rogue);
         // Link messages are ordered, so a response to this greeting proves that the earlier ones were
@@ -98,8 +98,8 @@ describe('a peer that was not admitted', () => {
         rogue.greet();
         await until(async () => rogue.heard.has(messageKinds.verdict) || rogue.downs > 0, 'it was heard');
       });
-      expect((await get(target, 'own', responseCausalMetadataOf(kept))).status).toBe(404);
-      expect((await get(target, key, responseCausalMetadataOf(kept))).body.value).toBe(1);
+      expect((await getKeyValue(target, 'own', responseCausalMetadataOf(kept))).status).toBe(404);
+      expect((await getKeyValue(target, key, responseCausalMetadataOf(kept))).body.value).toBe(1);
       expect(target.lines.join('\n')).not.toMatch(/ joining /);
     },
     60_000,
@@ -120,10 +120,10 @@ describe('an admitted peer', () => {
       (rogue) => [vouching(rogue, rogue.origin), write(rogue)],
     ],
     ['a voucher for others at the maximum sequence', (rogue) => [vouching(rogue, newId()), write(rogue)]],
-    ['a stamp out of range', (rogue) => [write(rogue, { stamp: hugeNumber })]],
-    ['a resubmitted write with a stamp out of range', (rogue) => [again(rogue, hugeNumber)]],
+    ['a stamp out of range', (rogue) => [write(rogue, { stamp: wireNumberMax })]],
+    ['a resubmitted write with a stamp out of range', (rogue) => [again(rogue, wireNumberMax)]],
     ['records of another group', (rogue) => [write(rogue, { group: 9 })]],
-    ['a record far ahead', (rogue) => [write(rogue, { sequence: hugeNumber })]],
+    ['a record far ahead', (rogue) => [write(rogue, { sequence: wireNumberMax })]],
     ['records whose dependencies never arrive', (rogue) => waiting(rogue)],
     ['a record that depends on itself', (rogue) => [write(rogue, { dependencies: [[rogue.origin, 5]] })]],
     ['a record of unknown kind', (rogue) => [encodeRecord(77, headOf(rogue))]],
@@ -137,14 +137,17 @@ describe('an admitted peer', () => {
         rogue.send(...attack(rogue));
         const pulls = rogue.pulls;
         await until(async () => rogue.pulls > pulls || rogue.downs > 0, 'it was heard', limits.waitMs);
-        const token = concatBytes(u8(1), varint(1), varint(0), encodeVector([[rogue.origin, 1]])).toString(
-          'base64url',
-        );
+        const token = concatBytes(
+          encodeUint8(1),
+          varint(1),
+          varint(0),
+          encodeVector([[rogue.origin, 1]]),
+        ).toString('base64url');
         for (const replica of cluster.replicas) {
-          expect([200, 404, 503]).toContain((await get(replica, 'rogue', token)).status);
+          expect([200, 404, 503]).toContain((await getKeyValue(replica, 'rogue', token)).status);
         }
-        const written = await put(target, 'rogue', 'overwritten');
-        expect((await get(target, 'rogue', responseCausalMetadataOf(written))).body.value).toBe(
+        const written = await putKeyValue(target, 'rogue', 'overwritten');
+        expect((await getKeyValue(target, 'rogue', responseCausalMetadataOf(written))).body.value).toBe(
           'overwritten',
         );
       });
@@ -155,7 +158,7 @@ describe('an admitted peer', () => {
   it("an admitted peer is disconnected when it forges the replica's own records", async () => {
     await asRogue(async (rogue) => {
       await rogue.enter();
-      const { body } = await put(target, 'own', 1);
+      const { body } = await putKeyValue(target, 'own', 1);
       const token = Buffer.from(body['causal-metadata'] as string, 'base64url');
       const origin = token.subarray(4, 12).toString('hex');
       const last = sequenceIn(token.subarray(12));
@@ -165,7 +168,7 @@ describe('an admitted peer', () => {
         rogue.send(encodeRecord(recordKinds.put, head, key, encodeText('1')));
       }
       await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
-      expect((await get(target, 'forged')).status).toBe(404);
+      expect((await getKeyValue(target, 'forged')).status).toBe(404);
     });
   }, 60_000);
 
@@ -210,12 +213,16 @@ function again(rogue: RoguePeer, stamp: number): Buffer {
 }
 
 function abandoning(rogue: RoguePeer, origin: string): Buffer {
-  return encodeOpening(headOf(rogue), { node: rogue.node, address: rogue.address, abandons: [origin] });
+  return encodeIncarnationStart(headOf(rogue), {
+    node: rogue.node,
+    address: rogue.address,
+    abandons: [origin],
+  });
 }
 
 function vouching(rogue: RoguePeer, origin: string): Buffer {
   const vouches = [[origin, 2 ** 48] as const];
-  return encodeOpening(headOf(rogue), {
+  return encodeIncarnationStart(headOf(rogue), {
     node: rogue.node,
     address: rogue.address,
     vouches,

@@ -2,7 +2,7 @@ import { setTimeout as pass } from 'node:timers/promises';
 import { until } from 'holdfast/service/testing';
 import { Pool } from 'undici';
 import { afterEach, expect, it } from 'vitest';
-import { get, KvsTestCluster, put, responseCausalMetadataOf } from '../testing/cluster.ts';
+import { getKeyValue, KvsTestCluster, putKeyValue, responseCausalMetadataOf } from '../testing/cluster.ts';
 import { limits } from './testing/limits.ts';
 import { ContinuousLoad } from './testing/load.ts';
 import { residentMib } from './testing/memory.ts';
@@ -87,8 +87,8 @@ it('replication resumes without loss after all replicas are paused for 5 s', asy
   await load.stop();
   await load.verify();
   await cluster.whole();
-  const kept = await put(cluster.at(0), 'after', 1);
+  const kept = await putKeyValue(cluster.at(0), 'after', 1);
   const arrives = async () =>
-    (await get(cluster.at(2), 'after', responseCausalMetadataOf(kept))).status === 200;
+    (await getKeyValue(cluster.at(2), 'after', responseCausalMetadataOf(kept))).status === 200;
   await until(arrives, 'replication goes on', limits.waitMs);
 });

@@ -5,20 +5,20 @@ import {
   type ReplicaUnderTest,
   responseCausalMetadataOf,
 } from './testing/replica.ts';
-import { NamespacedCluster } from './testing/wired-cluster.ts';
+import { NetworkNamespaceCluster } from './testing/wired-cluster.ts';
 
 /**
  * Each replica runs in its own network namespace, and its link is taken down. The replicas take no part in
  * causing the partition, and no connection is notified of it.
  */
 
-let cluster: NamespacedCluster;
+let cluster: NetworkNamespaceCluster;
 let alone: ReplicaUnderTest;
 let second: ReplicaUnderTest;
 let third: ReplicaUnderTest;
 
 beforeAll(async () => {
-  cluster = await NamespacedCluster.start(3);
+  cluster = await NetworkNamespaceCluster.start(3);
   [alone, second, third] = cluster.replicas as [ReplicaUnderTest, ReplicaUnderTest, ReplicaUnderTest];
 }, 60_000);
 

@@ -1,14 +1,14 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type ReplicaUnderTest, responseCausalMetadataOf } from './testing/replica.ts';
-import { NamespacedCluster } from './testing/wired-cluster.ts';
+import { NetworkNamespaceCluster } from './testing/wired-cluster.ts';
 
-let cluster: NamespacedCluster;
+let cluster: NetworkNamespaceCluster;
 let alone: ReplicaUnderTest;
 let second: ReplicaUnderTest;
 
 beforeAll(async () => {
-  cluster = await NamespacedCluster.start(3);
+  cluster = await NetworkNamespaceCluster.start(3);
   [alone, second] = cluster.replicas as [ReplicaUnderTest, ReplicaUnderTest, ReplicaUnderTest];
 }, 60_000);
 

@@ -120,7 +120,7 @@ export class KvsTestCluster {
   }
 }
 
-export function put(
+export function putKeyValue(
   at: KvsInstanceProcess,
   key: string,
   value: unknown,
@@ -129,7 +129,7 @@ export function put(
   return at.ask('PUT', pathOf(key), { value, 'causal-metadata': metadata });
 }
 
-export function get(
+export function getKeyValue(
   at: KvsInstanceProcess,
   key: string,
   metadata: CausalMetadata = null,

@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 import { createSnapshotSource, encodeEntry } from './wire.ts';
 
 /** The result that the caller receives. */
-export type StockResult =
+export type StockReservationResult =
   | ReservationDecision['verdict']
   /** `full` and `busy`: nothing was changed. `late`: the write is pending, and may still take effect. */
   | { readonly kind: 'unwritten'; readonly why: 'full' | 'busy' | 'late' };
@@ -29,8 +29,8 @@ export interface CatalogDependencies {
 interface Waiting {
   readonly after: number;
   readonly sinceMs: number;
-  readonly result: StockResult;
-  readonly done: (result: StockResult) => void;
+  readonly result: StockReservationResult;
+  readonly done: (result: StockReservationResult) => void;
 }
 
 /**
@@ -63,12 +63,12 @@ export class Catalog {
   }
 
   /** Takes stock for a request, once. */
-  take(order: Order, done: (result: StockResult) => void): void {
+  take(order: Order, done: (result: StockReservationResult) => void): void {
     this.#settle(this.#parts.ledger.take(order), done);
   }
 
   /** Releases a request's stock, and prevents it from taking any later. */
-  release(id: RequestId, done: (result: StockResult) => void): void {
+  release(id: RequestId, done: (result: StockReservationResult) => void): void {
     this.#settle(this.#parts.ledger.release(id), done);
   }
 
@@ -87,7 +87,7 @@ export class Catalog {
     else journal.close(done);
   }
 
-  #settle({ verdict, entry }: ReservationDecision, done: (result: StockResult) => void): void {
+  #settle({ verdict, entry }: ReservationDecision, done: (result: StockReservationResult) => void): void {
     if (entry !== undefined && !this.#append(entry)) {
       const why = this.#parts.journal?.refusing === 'full' ? 'full' : 'busy';
       this.#compactWhenDue();

@@ -1,6 +1,6 @@
 import { it } from 'vitest';
-import { killWhileSelling } from './testing/kills.ts';
+import { runCatalogKillTest } from './testing/kills.ts';
 
 it('keeps stock exact when killed 4 times under concurrent purchases', { timeout: 400_000 }, () =>
-  killWhileSelling(4, 1),
+  runCatalogKillTest(4, 1),
 );

@@ -2,7 +2,7 @@ import type { JournalEvent } from 'holdfast/journal';
 import { createSimulation, type Simulation } from 'holdfast/simulator';
 import { HoldfastError } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
-import type { Catalog, StockResult } from './catalog.ts';
+import type { Catalog, StockReservationResult } from './catalog.ts';
 import { quantityLeft } from './core/stock.ts';
 import { type CatalogOptions, type OpenedCatalog, openCatalog } from './open.ts';
 
@@ -33,8 +33,8 @@ function running(simulation: Simulation, options: Partial<CatalogOptions> = {}):
   return opened.catalog;
 }
 
-function take(simulation: Simulation, catalog: Catalog, ids: readonly string[]): StockResult[] {
-  const answers: StockResult[] = [];
+function take(simulation: Simulation, catalog: Catalog, ids: readonly string[]): StockReservationResult[] {
+  const answers: StockReservationResult[] = [];
   for (const id of ids) {
     catalog.take({ id, name: 'Tux', quantity: 1, settledBelow: 0 }, (answer) => answers.push(answer));
   }

@@ -4,7 +4,7 @@ import { csvField, unescapeFormula } from '../csv.ts';
 import type { Product } from './core/entries.ts';
 import { type CsvRow, readCsvTable } from './csv-table.ts';
 import { limits } from './limits.ts';
-import { type DecimalMark, decimalMarkOf, possibleNumbersOf } from './written-number.ts';
+import { type DecimalMark, decimalMarkOf, parseLocaleNumberCandidates } from './written-number.ts';
 
 const columns = ['name', 'price', 'quantity'] as const;
 type Row = CsvRow<(typeof columns)[number]>;
@@ -31,7 +31,7 @@ export function parseProductsCsv(
 
 /** Whether a row is a comment. It must also lack a quantity, because a toy's name may start with `#` too. */
 const isComment = ({ cells }: Row): boolean =>
-  cells.name.startsWith('#') && possibleNumbersOf(cells.quantity).length === 0;
+  cells.name.startsWith('#') && parseLocaleNumberCandidates(cells.quantity).length === 0;
 
 function productsOf(all: readonly Row[]): Product[] {
   const mark = decimalMarkOf(all.flatMap(({ cells }) => [cells.price, cells.quantity]));
@@ -58,7 +58,7 @@ function productsOf(all: readonly Row[]): Product[] {
 /** Whether the last row is a spreadsheet's sum of the others. */
 function endsWithTotal(rows: readonly Row[], mark: DecimalMark | undefined): boolean {
   if (rows.length < 2 || !/^(grand )?(totals?|sum):?$/i.test(rows.at(-1)?.cells.name ?? '')) return false;
-  const quantities = rows.map(({ cells }) => possibleNumbersOf(cells.quantity, mark)[0] ?? 0);
+  const quantities = rows.map(({ cells }) => parseLocaleNumberCandidates(cells.quantity, mark)[0] ?? 0);
   return quantities.pop() === quantities.reduce((sum, quantity) => sum + quantity, 0);
 }
 
@@ -70,7 +70,7 @@ const numbers = {
 function numberOf(row: Row, column: 'price' | 'quantity', mark: DecimalMark | undefined): number {
   const { scale, form } = numbers[column];
   const found = `the ${column} ${JSON.stringify(row.cells[column].slice(0, 40))}`;
-  const [number = Number.NaN, other] = possibleNumbersOf(row.cells[column], mark);
+  const [number = Number.NaN, other] = parseLocaleNumberCandidates(row.cells[column], mark);
   if (other !== undefined) {
     throw problem(row, `${found}, which can mean ${number} or ${other}: write it as one of these`);
   }

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { ServiceContext } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
 import { refusalResponses, sendError } from '../errors.ts';
-import type { Catalog, StockResult } from './catalog.ts';
+import type { Catalog, StockReservationResult } from './catalog.ts';
 import { quantityLeft, type Stock, type StockedProduct } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { productsToCsv } from './products-file.ts';
@@ -50,7 +50,7 @@ export function addLedgerRoutes(app: FastifyInstance, catalog: Catalog, context:
   for (const end of ends) {
     app.post(`/orders${end}`, guard, async ({ body }, reply) => {
       const order = parseOrder(body);
-      const result = await new Promise<StockResult>((resolve) => catalog.take(order, resolve));
+      const result = await new Promise<StockReservationResult>((resolve) => catalog.take(order, resolve));
       // Echo the id as it was sent, since a number may have arrived as a string.
       const { request_id } = body as { readonly request_id: unknown };
       return result.kind === 'taken'
@@ -59,7 +59,7 @@ export function addLedgerRoutes(app: FastifyInstance, catalog: Catalog, context:
     });
     app.delete<{ Params: { id: string } }>(`/orders/:id${end}`, guard, async ({ params }, reply) => {
       const id = requestIdOf(params.id);
-      const result = await new Promise<StockResult>((resolve) => catalog.release(id, resolve));
+      const result = await new Promise<StockReservationResult>((resolve) => catalog.release(id, resolve));
       return result.kind === 'unwritten'
         ? sendRefusal(reply, result)
         : { data: { request_id: id, released: result.kind === 'released' && result.isBack } };
@@ -84,7 +84,10 @@ const accountOf = (holding: StockedProduct) => {
   return { name, initial, restocked, taken, released, left: quantityLeft(holding) };
 };
 
-function sendRefusal(reply: FastifyReply, result: Exclude<StockResult, { kind: 'taken' }>): FastifyReply {
+function sendRefusal(
+  reply: FastifyReply,
+  result: Exclude<StockReservationResult, { kind: 'taken' }>,
+): FastifyReply {
   switch (result.kind) {
     case 'refused':
       return sendError(reply, ...refusalResponses[result.why]);

@@ -8,7 +8,7 @@ import {
   swarm,
 } from 'holdfast/simulator';
 import { expect, it } from 'vitest';
-import { initialStock, PurchaseChecker } from './testing/books.ts';
+import { initialStock, StockConsistencyChecker } from './testing/books.ts';
 import { SimulatedCatalog } from './testing/simulated-catalog.ts';
 import { SimulatedFrontEnd } from './testing/simulated-front-end.ts';
 
@@ -24,7 +24,7 @@ const kinds: readonly FaultKind[] = [
 
 /** The catalog, and three front ends that sell its toys and show them from their caches. */
 class SellingSwarm implements Subject {
-  readonly books = new PurchaseChecker();
+  readonly books = new StockConsistencyChecker();
   readonly #catalog: SimulatedCatalog;
   readonly #lives = new Map<string, SimulatedFrontEnd>();
   readonly #simulation: Simulation;

@@ -21,13 +21,15 @@ function numberWith(text: string, mark: DecimalMark): number | undefined {
 /** Returns the decimal mark that the unambiguous numbers of a file agree on, if there is one. */
 export function decimalMarkOf(texts: readonly string[]): DecimalMark | undefined {
   const [only, other] = (['.', ','] as const).filter((mark) =>
-    texts.every((text) => possibleNumbersOf(text).length === 0 || numberWith(text, mark) !== undefined),
+    texts.every(
+      (text) => parseLocaleNumberCandidates(text).length === 0 || numberWith(text, mark) !== undefined,
+    ),
   );
   return other === undefined ? only : undefined;
 }
 
 /** Returns what `text` can mean: nothing, one number, or two, as for `1,000` when `mark` is unknown. */
-export function possibleNumbersOf(text: string, mark?: DecimalMark): number[] {
+export function parseLocaleNumberCandidates(text: string, mark?: DecimalMark): number[] {
   const marks: readonly DecimalMark[] = mark === undefined ? ['.', ','] : [mark];
   return [...new Set(marks.flatMap((each) => numberWith(text, each) ?? []))];
 }

@@ -41,7 +41,7 @@ const Order = z.object({ number: z.int(), name: z.string(), quantity: z.int() })
 export type Order = z.infer<typeof Order>;
 
 /** A request may wait for the order service to elect a leader, or for the catalog to restart. */
-export const timeoutMs = 12_000;
+export const toystoreRequestTimeoutMs = 12_000;
 
 const notFound = { not_found: { status: 404 } };
 
@@ -49,7 +49,7 @@ const purchase = {
   headers: z.object({ 'Idempotency-Key': z.string().optional() }),
   output: z.object({ data: z.object({ order_number: z.int() }) }),
   errors: { ...notFound, out_of_stock: { status: 400 }, key_too_large: { status: 431 } },
-  timeoutMs,
+  timeoutMs: toystoreRequestTimeoutMs,
 };
 
 /** The toy store's public API. `aliases.ts` has further URLs for its lookups. */
@@ -61,7 +61,7 @@ export const ToystoreApi = defineApi(
       summary: 'Lists the whole catalog',
       ignoresBody: true,
       output: z.object({ data: z.array(Product) }),
-      timeoutMs,
+      timeoutMs: toystoreRequestTimeoutMs,
     },
     product: {
       http: 'GET /products/:name',
@@ -70,7 +70,7 @@ export const ToystoreApi = defineApi(
       input: z.object({ name: z.string() }),
       output: z.object({ data: Product }),
       errors: notFound,
-      timeoutMs,
+      timeoutMs: toystoreRequestTimeoutMs,
     },
     buy: {
       http: 'POST /orders',
@@ -107,7 +107,7 @@ export const ToystoreApi = defineApi(
       input: z.object({ number: OrderNumber }),
       output: z.object({ data: Order }),
       errors: notFound,
-      timeoutMs,
+      timeoutMs: toystoreRequestTimeoutMs,
     },
   },
   { prefix: '/toystore', errorBody: z.object({ error: z.object({ code: z.int(), message: z.string() }) }) },

@@ -2,7 +2,7 @@ import type { FeedEvent } from 'holdfast/cache';
 import type { Logger } from 'holdfast/telemetry';
 
 /** Logs the events of the invalidation feed. */
-export function logFeedEvents(log: Logger): (event: FeedEvent) => void {
+export function logInvalidationFeedEvents(log: Logger): (event: FeedEvent) => void {
   return (event) => {
     switch (event.type) {
       case 'live':

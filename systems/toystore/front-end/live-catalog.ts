@@ -10,7 +10,7 @@ const away = 'event: away\ndata:\n\n';
  * Streams the catalog to pages as server-sent events. One read serves all pages. It happens after a change,
  * throttled to a rate that people can follow, and periodically in case a notification was lost.
  */
-export class LiveCatalog {
+export class CatalogEventStream {
   readonly #clock: Clock;
   readonly #read: () => Promise<string>;
   readonly #pages = new EventStreams(limits.pageQueueBytesMax);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from 'holdfast';
 import { limits } from './limits.ts';
-import type { LiveCatalog } from './live-catalog.ts';
+import type { CatalogEventStream } from './live-catalog.ts';
 
 /** The page's files by URL path. There are few, so they are kept in memory. */
 const files = {
@@ -24,7 +24,7 @@ const headers = {
 };
 
 /** The shop as a web page, and the stream that keeps it up to date. */
-export function addPageRoutes(app: FastifyInstance, liveCatalog: LiveCatalog): void {
+export function addPageRoutes(app: FastifyInstance, liveCatalog: CatalogEventStream): void {
   for (const [path, [file, type]] of Object.entries(files)) {
     const bytes = readFileSync(new URL(`./page/${file}`, import.meta.url));
     const etag = `"${createHash('sha256').update(bytes).digest('base64url')}"`;

@@ -5,7 +5,7 @@ import { toAll } from 'holdfast/std';
 import { countEvents, watchCache } from 'holdfast/telemetry';
 import { fetchProduct, fetchProducts } from './catalog.ts';
 import type { Product } from './contract.ts';
-import { logFeedEvents } from './feed-log.ts';
+import { logInvalidationFeedEvents } from './feed-log.ts';
 
 /** The key of the full product list, which has a cache of its own. */
 const whole = '';
@@ -80,7 +80,7 @@ export class CachedProductReader {
         trustUntil: (untilMs) => this.#trustUntil(untilMs),
       },
       onInvalidated,
-      observe: toAll(logFeedEvents(log), countEvents(meter)),
+      observe: toAll(logInvalidationFeedEvents(log), countEvents(meter)),
     });
   }
 

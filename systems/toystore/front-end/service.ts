@@ -11,7 +11,7 @@ import { canonicalUrl } from './aliases.ts';
 import { ToystoreApi } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
-import { LiveCatalog } from './live-catalog.ts';
+import { CatalogEventStream } from './live-catalog.ts';
 import { OrderServiceClient } from './orders.ts';
 import { addPageRoutes } from './page.ts';
 import { CachedProductReader } from './products.ts';
@@ -68,7 +68,7 @@ type Store = ReturnType<typeof openStore>;
 function openStore(environment: FrontEndEnvironment, context: ServiceContext) {
   const products = new CachedProductReader(context, environment.cacheEntries);
   const read = async (): Promise<string> => JSON.stringify({ data: await products.readAll() });
-  const liveCatalog = new LiveCatalog(context.host.clock, read);
+  const liveCatalog = new CatalogEventStream(context.host.clock, read);
   context.onDrain(() => liveCatalog.close());
   return { products, liveCatalog, orders: new OrderServiceClient(context, environment) };
 }

@@ -3,15 +3,15 @@ import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { limits } from './limits.ts';
 import type { LatencySummary } from './samples.ts';
 import { runLoadCommand } from './testing/shop-visit.ts';
-import { type Fault, StandInStore } from './testing/store.ts';
+import { FakeToystore, type FakeToystoreFault } from './testing/store.ts';
 
-let store: StandInStore;
+let store: FakeToystore;
 afterEach(() => store.close());
 
 const few = { prob: '0.5', requests: '40', clients: '5' } as const;
 
 it('reports a table, plots and JSON results, and verifies all orders', async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
   const { code, out, err, files } = await runLoadCommand(store, { ...few, prob: '0,0.5' });
   expect([code, err]).toEqual([0, '']);
   expect(out).toMatch(/p {2}cache +count +avg ms +p50 ms +p99 ms\n/);
@@ -42,7 +42,7 @@ it('reports a table, plots and JSON results, and verifies all orders', async () 
 });
 
 it('orders only toys in stock, with the given probability', async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
   const { code, out } = await runLoadCommand(store, { ...few, prob: '1', requests: '100' });
   expect(code).toBe(0);
   expect(store.orders.some(({ name }) => name === 'Sold out')).toBe(false);
@@ -53,12 +53,12 @@ it('orders only toys in stock, with the given probability', async () => {
 });
 
 it('passes when the store already has orders', async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
   expect((await runLoadCommand(store, few)).code).toBe(0);
   expect((await runLoadCommand(store, few)).code).toBe(0);
 });
 
-const faults: readonly (readonly [Fault, RegExp])[] = [
+const faults: readonly (readonly [FakeToystoreFault, RegExp])[] = [
   [
     'loses it',
     /Order \d+ of client \d was 1 .* and reads not found\.[\s\S]*The log of the orders is wrong:/,
@@ -73,7 +73,7 @@ const faults: readonly (readonly [Fault, RegExp])[] = [
 
 describe('the load command against a store with an intermittent order fault', () => {
   it.each(faults)('exits with code 1 when the store %s', async (fault, expected) => {
-    store = await StandInStore.start(fault);
+    store = await FakeToystore.start(fault);
     const { code, err, files } = await runLoadCommand(store, few);
     expect(code).toBe(1);
     expect(err).toMatch(expected);
@@ -84,7 +84,7 @@ describe('the load command against a store with an intermittent order fault', ()
 
 describe('the load command with --kill', () => {
   it('kills replicas in turn and reports which were the leader', async () => {
-    store = await StandInStore.start();
+    store = await FakeToystore.start();
     const { code, out, killed, files } = await runLoadCommand(store, {
       prob: '0.5',
       seconds: '4',
@@ -105,20 +105,20 @@ describe('the load command with --kill', () => {
   });
 
   it('refuses to run unless three replicas are running', async () => {
-    store = await StandInStore.start();
+    store = await FakeToystore.start();
     const running = runLoadCommand(store, { ...few, kill: '5' }, { running: false });
     await expect(running).rejects.toThrow('3 order replicas have to run, not 0. See: npx holdfast ps');
   });
 
   it('warns when the run ends before the first kill', async () => {
-    store = await StandInStore.start();
+    store = await FakeToystore.start();
     const { code, err } = await runLoadCommand(store, { ...few, kill: '60' });
     expect([code, err]).toEqual([0, expect.stringMatching(/^It ended before a replica was killed/)]);
   });
 });
 
 it('checks an external store using only what its clients observe', async () => {
-  store = await StandInStore.start('gives its number twice');
+  store = await FakeToystore.start('gives its number twice');
   const elsewhere = { ...few, port: `${store.port}` };
   const { code, out, err } = await runLoadCommand(store, elsewhere, { running: false });
   expect([code, out]).toEqual([1, expect.stringMatching(/ 0\.5 {2}as it is /)]);
@@ -126,14 +126,14 @@ it('checks an external store using only what its clients observe', async () => {
 });
 
 it('explains how to start the store when it is unreachable', async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
   await expect(runLoadCommand(store, { host: '127.0.0.1', port: '1' }, { running: false })).rejects.toThrow(
     /127\.0\.0\.1:1 did not list its toys \(ECONNREFUSED\)\. Nothing runs here: start it/,
   );
 });
 
 it('measures latency from the scheduled start, avoiding coordinated omission', async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
   const running = runLoadCommand(store, { prob: '0', seconds: '2', rate: '200', clients: '2' });
   await expect.poll(() => store.asked, { interval: 5 }).toBeGreaterThan(limits.warmUpLookups + 100);
   store.delayMs = 500;
@@ -150,7 +150,7 @@ it('ends each part of a timed run at its share of the lookups that fit in memory
   const { lookupsMax } = limits;
   Object.assign(limits, { lookupsMax: 300 });
   onTestFinished(() => void Object.assign(limits, { lookupsMax }));
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
 
   const { code, err, files } = await runLoadCommand(store, { prob: '0,0.5', seconds: '3600' });
 
@@ -161,7 +161,7 @@ it('ends each part of a timed run at its share of the lookups that fit in memory
 });
 
 it('reports partial results when it is interrupted', async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
   const interruption = new AbortController();
   const running = runLoadCommand(
     store,
@@ -176,7 +176,7 @@ it('reports partial results when it is interrupted', async () => {
 });
 
 it('fails before sending load when the output folder cannot be created', async () => {
-  store = await StandInStore.start();
+  store = await FakeToystore.start();
   await expect(
     runLoadCommand(store, { ...few, out: path.join(import.meta.filename, 'x') }),
   ).rejects.toThrow(/ENOTDIR/);

@@ -4,9 +4,9 @@ import { loadCharts } from 'holdfast/telemetry';
 import type { LoadContext } from 'holdfast/topology';
 import { runLoad } from './load.ts';
 import { latencyByOrderProbability, latencyOverTime } from './plots.ts';
-import { exportableMetricsOf, hasPassed, type LoadResults } from './results.ts';
+import { exportableMetricsOf, hasLoadTestPassed, type LoadResults } from './results.ts';
 import { readLoadSettings } from './settings.ts';
-import { conclusionLines, resultsTable } from './summary.ts';
+import { loadTestSummaryLines, resultsTable } from './summary.ts';
 
 /** `holdfast load toystore`: resolves to 0 if all guarantees held, and otherwise to 1. */
 export async function loadToystore(context: LoadContext): Promise<number> {
@@ -17,15 +17,19 @@ export async function loadToystore(context: LoadContext): Promise<number> {
   const results = await runLoad(context, settings);
   for (const line of resultsTable(results.parts)) context.print(line);
   context.print('');
-  const say = hasPassed(results) ? context.print : context.complain;
-  for (const line of conclusionLines(results)) say(line);
+  const say = hasLoadTestPassed(results) ? context.print : context.complain;
+  for (const line of loadTestSummaryLines(results)) say(line);
   if (settings.killEveryS !== undefined && results.kills.length === 0) {
     context.complain('It ended before a replica was killed: let it run longer, with --seconds.');
   }
   await writeFiles(folder, results);
   context.print(`Plots and metrics: ${folder}`);
-  say(hasPassed(results) ? 'Passed: all guarantees held.' : 'FAILED: a guarantee was violated, see above.');
-  return hasPassed(results) ? 0 : 1;
+  say(
+    hasLoadTestPassed(results)
+      ? 'Passed: all guarantees held.'
+      : 'FAILED: a guarantee was violated, see above.',
+  );
+  return hasLoadTestPassed(results) ? 0 : 1;
 }
 
 async function writeFiles(folder: string, results: LoadResults): Promise<void> {

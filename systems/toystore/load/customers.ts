@@ -1,11 +1,11 @@
 import { must, Prng } from 'holdfast/std';
 import type { ClientHistory, RecordedRequest } from './history.ts';
-import type { Pacer } from './pacer.ts';
+import type { LoadRatePacer } from './pacer.ts';
 import { LatencySamples } from './samples.ts';
-import type { Order, StoreClient, StoreResponse } from './store-client.ts';
+import type { Order, ToystoreHttpClient, ToystoreResponse } from './store-client.ts';
 
 export interface CustomerLoadOptions {
-  readonly store: StoreClient;
+  readonly store: ToystoreHttpClient;
   readonly toys: readonly string[];
   readonly clients: number;
   /** The probability that a lookup is followed by an order. */
@@ -13,7 +13,7 @@ export interface CustomerLoadOptions {
   /** Pieces in each order. */
   readonly quantity: number;
   readonly seed: number;
-  readonly pace: Pacer;
+  readonly pace: LoadRatePacer;
   readonly clientHistory: ClientHistory;
   /** Stops the clients from reading back their orders. */
   readonly interrupted?: AbortSignal;
@@ -52,7 +52,7 @@ async function runCustomer(
   /** Sends a request and samples its latency, which counts from `dueMs` if it was scheduled. */
   async function timed<Data>(
     samples: LatencySamples,
-    send: () => Promise<StoreResponse<Data>>,
+    send: () => Promise<ToystoreResponse<Data>>,
     dueMs?: number,
   ) {
     const callMs = performance.now();

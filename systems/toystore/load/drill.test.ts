@@ -2,7 +2,7 @@ import type { Append, FinalLog } from 'holdfast/checkers';
 import type { Check, DrillContext } from 'holdfast/topology';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { orderLogChecks, startClients } from './drill.ts';
-import { StandInStore } from './testing/store.ts';
+import { FakeToystore } from './testing/store.ts';
 
 const ordered = (callMs: number, output: number): Append => ({
   client: 'client 1',
@@ -49,7 +49,7 @@ it('reports each guarantee of the order log as kept, broken or not judged', () =
 
 describe("the drill's clients", () => {
   /** Runs until the clients have made `askedMin` requests and the store has `ordersMin` orders. */
-  async function drillOn(store: StandInStore, askedMin: number, ordersMin = 0): Promise<readonly Check[]> {
+  async function drillOn(store: FakeToystore, askedMin: number, ordersMin = 0): Promise<readonly Check[]> {
     const isBusy = Promise.withResolvers<void>();
     let asked = 0;
     const clients = await startClients({
@@ -66,7 +66,7 @@ describe("the drill's clients", () => {
     checks.find(({ name }) => name === promise)?.counterExample;
 
   it('the clients still check the orders when the catalog does not return its ledger', async () => {
-    const store = await StandInStore.start();
+    const store = await FakeToystore.start();
     onTestFinished(() => store.close());
     const [stock, ...others] = (await drillOn(store, 1)).toReversed();
     expect(others.map(({ counterExample }) => counterExample)).toEqual([[], [], []]);
@@ -74,7 +74,7 @@ describe("the drill's clients", () => {
   });
 
   it('the clients tolerate a purchase by another client', async () => {
-    const store = await StandInStore.start();
+    const store = await FakeToystore.start();
     onTestFinished(() => store.close());
     const drill = drillOn(store, 10);
     const body = '{"name":"Tux","quantity":1}';
@@ -84,7 +84,7 @@ describe("the drill's clients", () => {
   });
 
   it('the clients detect a duplicated order', async () => {
-    const store = await StandInStore.start('makes it twice');
+    const store = await FakeToystore.start('makes it twice');
     onTestFinished(() => store.close());
     // The store doubles every tenth order.
     const checks = await drillOn(store, 60, 11);

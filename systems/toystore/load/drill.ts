@@ -4,17 +4,17 @@ import type { Check, Clients, DrillContext } from 'holdfast/topology';
 import { runCustomers } from './customers.ts';
 import { ClientHistory } from './history.ts';
 import { limits } from './limits.ts';
-import { Pacer } from './pacer.ts';
-import { countOrders, finalLogs } from './replicas.ts';
+import { LoadRatePacer } from './pacer.ts';
+import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
 import { checkStock } from './stock.ts';
-import { StoreClient } from './store-client.ts';
+import { ToystoreHttpClient } from './store-client.ts';
 
 /** Starts customers who look up toys, buy after half of the lookups, and finally read back their orders. */
 export async function startClients(context: DrillContext): Promise<Clients> {
   const replicas = context.instancesOf('toystore-order');
   const firstNumber = await countOrders(replicas);
   const { clients } = limits;
-  const store = new StoreClient(context.addressOf('toystore'), clients);
+  const store = new ToystoreHttpClient(context.addressOf('toystore'), clients);
   const { data: toys, problem } = await store.toys();
   if (toys === undefined)
     throw new HoldfastError('unavailable', `The toy store did not list its toys: ${problem}`);
@@ -27,7 +27,11 @@ export async function startClients(context: DrillContext): Promise<Clients> {
     chance: 0.5,
     quantity: limits.drillQuantity,
     seed: Date.now(),
-    pace: new Pacer({ startMs: performance.now(), rate: limits.drillRate, interrupted: leaving.signal }),
+    pace: new LoadRatePacer({
+      startMs: performance.now(),
+      rate: limits.drillRate,
+      interrupted: leaving.signal,
+    }),
     clientHistory,
   });
   return {
@@ -37,7 +41,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
       await store.close();
     },
     async check() {
-      const checks = orderLogChecks(clientHistory, await finalLogs(replicas), firstNumber);
+      const checks = orderLogChecks(clientHistory, await fetchFinalOrderLogs(replicas), firstNumber);
       return [...checks, await checkStock(context, replicas)];
     },
   };

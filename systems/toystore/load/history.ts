@@ -1,7 +1,7 @@
 import type { Append, NumberRead } from 'holdfast/checkers';
 import type { DrillContext } from 'holdfast/topology';
 import { limits } from './limits.ts';
-import type { Order, StoreResponse } from './store-client.ts';
+import type { Order, ToystoreResponse } from './store-client.ts';
 
 /** Formats an order as the log checker sees it, such as `1 Tux`. */
 export function orderTextOf({ name, quantity }: Omit<Order, 'number'>): string {
@@ -13,7 +13,7 @@ export interface RecordedRequest<Data = unknown> {
   readonly client: string;
   readonly callMs: number;
   readonly returnMs: number;
-  readonly reply: StoreResponse<Data>;
+  readonly reply: ToystoreResponse<Data>;
 }
 
 /** Records the clients' requests and responses for the log checker, and their errors. */

@@ -7,11 +7,11 @@ import { type FrontEnd, openFrontEnds } from './front-ends.ts';
 import { ClientHistory } from './history.ts';
 import { killPeriodically } from './killer.ts';
 import { limits } from './limits.ts';
-import { Pacer } from './pacer.ts';
-import { countOrders, finalLogs } from './replicas.ts';
+import { LoadRatePacer } from './pacer.ts';
+import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
 import type { LoadPhase, LoadResults } from './results.ts';
 import type { LoadSettings } from './settings.ts';
-import { StoreClient } from './store-client.ts';
+import { ToystoreHttpClient } from './store-client.ts';
 
 /**
  * Runs the load phase by phase, and checks the clients' observations against each other and against the
@@ -47,7 +47,7 @@ export async function runLoad(context: LoadContext, settings: LoadSettings): Pro
   if (replicas.length > 0) context.progress(1, 'comparing what the replicas hold');
   const { appends, reads, errors, mismatches } = clientHistory;
   // If the replicas cannot be queried now, that counts as an error, and the results are still reported.
-  const finals = await finalLogs(replicas).catch((error: unknown) => {
+  const finals = await fetchFinalOrderLogs(replicas).catch((error: unknown) => {
     errors.add(describeError(error));
     return [];
   });
@@ -69,7 +69,7 @@ async function runPart(context: LoadContext, settings: LoadSettings, plan: PartP
   const { chance, frontEnd, clientHistory, index, count } = plan;
   const { clients, requests, seconds, rate } = settings;
   const { interrupted } = context;
-  const store = new StoreClient(frontEnd.address, clients);
+  const store = new ToystoreHttpClient(frontEnd.address, clients);
   let progressTimer: NodeJS.Timeout | undefined;
   try {
     const toys = await toysIn(store, context, frontEnd.address);
@@ -77,7 +77,7 @@ async function runPart(context: LoadContext, settings: LoadSettings, plan: PartP
     const startMs = performance.now();
     const visitsMax = requests === undefined ? Math.floor(limits.lookupsMax / count) : requests * clients;
     const endMs = seconds === undefined ? undefined : startMs + seconds * 1_000;
-    const pace = new Pacer({ startMs, visitsMax, endMs, rate, interrupted });
+    const pace = new LoadRatePacer({ startMs, visitsMax, endMs, rate, interrupted });
     progressTimer = setInterval(() => {
       const tookS = (performance.now() - startMs) / 1_000;
       const timeShare = seconds === undefined ? 0 : tookS / seconds;
@@ -101,14 +101,14 @@ async function runPart(context: LoadContext, settings: LoadSettings, plan: PartP
   }
 }
 
-async function warmUp(store: StoreClient, toys: readonly string[], clients: number): Promise<void> {
+async function warmUp(store: ToystoreHttpClient, toys: readonly string[], clients: number): Promise<void> {
   const rounds = Math.ceil(limits.warmUpLookups / clients);
   for (let round = 0; round < rounds; round++) {
     await Promise.all(Array.from({ length: clients }, () => store.lookUp(toys[round % toys.length] ?? '')));
   }
 }
 
-async function toysIn(store: StoreClient, context: LoadContext, address: string): Promise<string[]> {
+async function toysIn(store: ToystoreHttpClient, context: LoadContext, address: string): Promise<string[]> {
   const { data, problem } = await store.toys();
   if (data !== undefined && data.length > 0) return data.map(({ name }) => name);
   const hint = context.running ? '' : ' Nothing runs here: start it with `npm start` or `npx holdfast up`.';

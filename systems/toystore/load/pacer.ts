@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 
-export interface PaceOptions {
+export interface LoadRatePacerOptions {
   readonly startMs: number;
   /** Maximum visits of all clients together. Undefined means no limit. */
   readonly visitsMax?: number | undefined;
@@ -11,12 +11,12 @@ export interface PaceOptions {
 }
 
 /** Schedules the start of visits. All clients share one rate. */
-export class Pacer {
-  readonly #options: PaceOptions;
+export class LoadRatePacer {
+  readonly #options: LoadRatePacerOptions;
   /** The number of visits that have begun. */
   begun = 0;
 
-  constructor(options: PaceOptions) {
+  constructor(options: LoadRatePacerOptions) {
     this.#options = options;
   }
 

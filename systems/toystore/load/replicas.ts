@@ -58,7 +58,7 @@ export async function countOrders(replicas: readonly RunningInstance[]): Promise
  * Returns each replica's current orders. A killed replica may still be catching up: it is awaited up to a
  * timeout, and then reported as it is. Other clients may keep ordering meanwhile.
  */
-export async function finalLogs(
+export async function fetchFinalOrderLogs(
   replicas: readonly RunningInstance[],
   settleMaxMs: number = limits.settleMaxMs,
 ): Promise<readonly FinalLog[]> {

@@ -28,7 +28,7 @@ export interface LoadResults {
   readonly replicas: number;
 }
 
-export function hasPassed({ errors, mismatches, violation }: LoadResults): boolean {
+export function hasLoadTestPassed({ errors, mismatches, violation }: LoadResults): boolean {
   return errors.count === 0 && mismatches.count === 0 && violation === undefined;
 }
 
@@ -38,7 +38,7 @@ export function exportableMetricsOf(results: LoadResults, at: Date): unknown {
   const sinceStartS = (ms: number): number => Math.round(ms - startMs) / 1_000;
   return {
     at: at.toISOString(),
-    ok: hasPassed(results),
+    ok: hasLoadTestPassed(results),
     parts: parts.map((part) => ({
       prob: part.chance,
       cache: part.cache,

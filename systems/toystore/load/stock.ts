@@ -5,7 +5,7 @@ import { describeError } from 'holdfast/std';
 import type { Check, CommandContext, RunningInstance } from 'holdfast/topology';
 import { request } from 'undici';
 import { limits } from './limits.ts';
-import { countOrders, finalLogs } from './replicas.ts';
+import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
 
 /** Checks that the stock taken from the catalog equals the orders, if the two can be compared. */
 export async function checkStock(
@@ -29,7 +29,7 @@ async function stockProblems(
   for (;;) {
     const count = await countOrders(replicas);
     const accounts = await ledger(context);
-    const [orders] = await finalLogs(replicas);
+    const [orders] = await fetchFinalOrderLogs(replicas);
     const problems = differences(accounts, orders?.entries ?? []);
     if (problems.length === 0) return problems;
     if (performance.now() - startMs > limits.settleMaxMs) {

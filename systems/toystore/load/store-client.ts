@@ -13,7 +13,7 @@ export const Order = z.object({ number: Count, name: z.string(), quantity: Count
 export type Order = z.infer<typeof Order>;
 
 /** A response. Without a status it is unknown whether the request was executed. */
-export interface StoreResponse<Data> {
+export interface ToystoreResponse<Data> {
   readonly status: number | undefined;
   /** Undefined unless the status is 200 and the body is what the contract says. */
   readonly data: Data | undefined;
@@ -22,7 +22,7 @@ export interface StoreResponse<Data> {
 }
 
 /** An HTTP client of the toy store, with keep-alive connections and one request at a time on each. */
-export class StoreClient {
+export class ToystoreHttpClient {
   readonly #pool: Pool;
 
   constructor(origin: string, connections: number) {
@@ -34,22 +34,22 @@ export class StoreClient {
     });
   }
 
-  toys(): Promise<StoreResponse<z.infer<typeof Toys>>> {
+  toys(): Promise<ToystoreResponse<z.infer<typeof Toys>>> {
     return this.#call({ method: 'GET', path: '/products' }, Toys);
   }
 
-  lookUp(name: string): Promise<StoreResponse<z.infer<typeof Toy>>> {
+  lookUp(name: string): Promise<ToystoreResponse<z.infer<typeof Toy>>> {
     const path = `/products/${encodeURIComponent(name)}`;
     return this.#call({ method: 'GET', path }, Toy, (toy) => toy.name === name);
   }
 
-  order(name: string, quantity: number): Promise<StoreResponse<z.infer<typeof Receipt>>> {
+  order(name: string, quantity: number): Promise<ToystoreResponse<z.infer<typeof Receipt>>> {
     const headers = { 'content-type': 'application/json' };
     const body = JSON.stringify({ name, quantity });
     return this.#call({ method: 'POST', path: '/orders', headers, body }, Receipt);
   }
 
-  query(number: number): Promise<StoreResponse<Order>> {
+  query(number: number): Promise<ToystoreResponse<Order>> {
     return this.#call({ method: 'GET', path: `/orders/${number}` }, Order);
   }
 
@@ -61,7 +61,7 @@ export class StoreClient {
     request: Dispatcher.DispatchOptions,
     schema: z.ZodType<Data>,
     isExpected = (_data: Data) => true,
-  ): Promise<StoreResponse<Data>> {
+  ): Promise<ToystoreResponse<Data>> {
     try {
       const { status, text } = await sendAndReadResponse(this.#pool, request);
       const { data } = schema.safeParse((jsonOrUndefined(text) as { data?: unknown } | undefined)?.data);

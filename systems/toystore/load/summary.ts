@@ -1,5 +1,5 @@
 import type { ViolationCounter } from './history.ts';
-import { hasPassed, type LoadPhase, type LoadResults } from './results.ts';
+import { hasLoadTestPassed, type LoadPhase, type LoadResults } from './results.ts';
 import type { LatencySummary } from './samples.ts';
 
 const columns = ['count', 'avg ms', 'p50 ms', 'p99 ms'] as const;
@@ -36,7 +36,7 @@ function latencyText(ms: number | null): string {
 }
 
 /** Returns the conclusions, one sentence per line. */
-export function conclusionLines(results: LoadResults): readonly string[] {
+export function loadTestSummaryLines(results: LoadResults): readonly string[] {
   const { parts, kills, errors, mismatches, violation, replicas } = results;
   const numbered = parts.reduce((sum, { queries }) => sum + queries.count, 0);
   const lines: string[] = [];
@@ -54,7 +54,7 @@ export function conclusionLines(results: LoadResults): readonly string[] {
     lines.push(`${killed}, ${leaders} as the leader: ${noticed}.`);
     if (slowestMs > 0) lines.push(`The slowest order took ${latencyText(slowestMs)} ms.`);
   }
-  if (hasPassed(results)) {
+  if (hasLoadTestPassed(results)) {
     if (numbered > 0) lines.push(`${counted(numbered, 'order reads', 'orders read')} back as made.`);
     if (replicas > 0) lines.push(`The ${replicas} replicas hold the same orders, once each, in order.`);
   }

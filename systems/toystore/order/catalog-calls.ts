@@ -2,7 +2,7 @@ import { CallContext, type CallResponse, type RequestOptions } from 'holdfast/ca
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
 import { catalogServiceName } from '../addresses.ts';
-import type { CatalogResult } from './core/events.ts';
+import type { CatalogReservationResult } from './core/events.ts';
 import { limits } from './limits.ts';
 import type { CatalogClient } from './order-replica.ts';
 
@@ -10,7 +10,7 @@ import type { CatalogClient } from './order-replica.ts';
 export function catalogClient({ calls, host, env, log }: ServiceContext): CatalogClient {
   let isDown = false;
 
-  async function call(request: RequestOptions, traceparent?: string): Promise<CatalogResult> {
+  async function call(request: RequestOptions, traceparent?: string): Promise<CatalogReservationResult> {
     const response = await calls
       .request(catalogServiceName, {
         ...request,
@@ -31,7 +31,7 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
     return verdict;
   }
 
-  function failed(why: string): CatalogResult {
+  function failed(why: string): CatalogReservationResult {
     if (!isDown) log.warn({ error: `The catalog does not respond, and orders wait for it: ${why}` });
     isDown = true;
     return { kind: 'unanswered' };
@@ -49,7 +49,7 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
 }
 
 /** Returns undefined if the response is not a definite outcome, so that the call has to be retried. */
-function verdictOf({ status }: CallResponse, isRelease: boolean): CatalogResult | undefined {
+function verdictOf({ status }: CallResponse, isRelease: boolean): CatalogReservationResult | undefined {
   if (isRelease) return status === 200 ? { kind: 'released' } : undefined;
   switch (status) {
     case 200:

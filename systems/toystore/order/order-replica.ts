@@ -5,7 +5,7 @@ import type { OrderBook } from './core/book.ts';
 import { decodeRequestState, encodeCommand } from './core/commands.ts';
 import type {
   CatalogRequest,
-  CatalogResult,
+  CatalogReservationResult,
   CoordinatorEffect,
   CoordinatorEvent,
   CoordinatorInput,
@@ -22,10 +22,10 @@ export interface CatalogClient {
   /** `traceparent` links the request to a trace. */
   take(
     request: Extract<CatalogRequest, { kind: 'take' }>,
-    done: (result: CatalogResult) => void,
+    done: (result: CatalogReservationResult) => void,
     traceparent?: string,
   ): void;
-  release(request: number, done: (result: CatalogResult) => void): void;
+  release(request: number, done: (result: CatalogReservationResult) => void): void;
 }
 
 /** What a replica needs of the replicated log. */
@@ -182,7 +182,8 @@ export class OrderReplica {
       }
       case 'call-catalog': {
         const { id, request, ticket } = effect;
-        const done = (result: CatalogResult) => this.#dispatch({ type: 'catalog-responded', id, result });
+        const done = (result: CatalogReservationResult) =>
+          this.#dispatch({ type: 'catalog-responded', id, result });
         if (request.kind === 'take') this.#options.catalog.take(request, done, this.#traceOf(ticket));
         else this.#options.catalog.release(request.request, done);
         return;

@@ -1,5 +1,5 @@
 import { until } from 'holdfast/service/testing';
-import type { ConfirmedOrder, Customers } from './customers.ts';
+import type { ConfirmedOrder, RecordingTestCustomers } from './customers.ts';
 import type { ToystoreUnderTest } from './toystore.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { ToystoreUnderTest } from './toystore.ts';
  */
 export async function auditOrders(
   store: ToystoreUnderTest,
-  { bought, puzzled }: Customers,
+  { bought, puzzled }: RecordingTestCustomers,
 ): Promise<string[]> {
   const [csv = ''] = await store.exports();
   const given = [...bought].sort((one, other) => one.number - other.number);

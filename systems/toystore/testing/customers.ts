@@ -8,7 +8,7 @@ export interface ConfirmedOrder {
 }
 
 /** Customers that buy sequentially and record their responses. */
-export class Customers {
+export class RecordingTestCustomers {
   readonly bought: ConfirmedOrder[] = [];
   /** The purchases that were reported as failed. */
   readonly failed: string[] = [];

@@ -8,18 +8,18 @@ import { limits } from './limits.ts';
 import { type ToystoreOptions, ToystoreUnderTest } from './toystore.ts';
 
 /** A toy store with each process in its own network namespace, whose link a test can take down. */
-export class NamespacedToystore {
+export class NetworkNamespaceToystore {
   readonly store: ToystoreUnderTest;
   readonly #network: Network;
   readonly #folder: string;
 
   /** Resolves when the store accepts orders. */
-  static async start(options: ToystoreOptions): Promise<NamespacedToystore> {
+  static async start(options: ToystoreOptions): Promise<NetworkNamespaceToystore> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-netns-'));
     const network = await Network.create({ folder, machines: 5, port: 8100 });
     try {
       const store = await ToystoreUnderTest.start({ ...options, machines: network.machines });
-      return new NamespacedToystore(store, network, folder);
+      return new NetworkNamespaceToystore(store, network, folder);
     } catch (error) {
       await network.close();
       await rm(folder, { recursive: true, force: true });

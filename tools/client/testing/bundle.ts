@@ -2,7 +2,7 @@ import path from 'node:path';
 import { build } from 'vite';
 
 /** Bundles a script for a browser. It fails if the script reaches a module of Node. */
-export async function bundle(
+export async function bundleForBrowser(
   source: string,
   options: { external?: string[]; treeshake?: false },
 ): Promise<string> {

@@ -1,7 +1,7 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
 
-export const Album = defineApi(
+export const PhotoAlbumTestApi = defineApi(
   'album',
   {
     signIn: { http: 'POST /session', input: z.object({ name: z.string() }) },

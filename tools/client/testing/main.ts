@@ -2,9 +2,9 @@ import { implement } from 'holdfast/api';
 import { nodeHost } from 'holdfast/host/node';
 import { Tokens } from 'holdfast/identity';
 import { runService } from 'holdfast/service';
-import { Album } from './contracts.ts';
+import { PhotoAlbumTestApi } from './contracts.ts';
 
-const album = implement(Album, {
+const album = implement(PhotoAlbumTestApi, {
   database: { migrations: ['CREATE TABLE photos (id {id}, owner TEXT NOT NULL, bytes INTEGER NOT NULL)'] },
   start: (context) => Tokens.open(context),
   stop: (tokens) => tokens.close(),

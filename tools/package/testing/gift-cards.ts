@@ -6,19 +6,19 @@ const guide = readFileSync(join(root, 'docs/guides/existing-application.md'), 'u
 const blocks = (language) =>
   [...guide.matchAll(new RegExp(`\`{3}${language}\n(.*?)\`{3}`, 'gs'))].map(([, text]) => text);
 
-export const guideArguments = blocks('sh')[1].trim().split(' ').slice(2);
-export const guideReport = blocks('text')[0];
-export const recordedKey = 'recorded-key-0123456789';
+export const giftCardGuideCliArguments = blocks('sh')[1].trim().split(' ').slice(2);
+export const giftCardGuideExpectedReport = blocks('text')[0];
+export const recordedApiKey = 'recorded-key-0123456789';
 
 /** Writes the application of the guide "Find bugs in an existing application". Returns what corrects it. */
-export function writeGiftCards(folder, origin = 'http://cards.invalid') {
+export function writeGiftCardSampleApp(folder, origin = 'http://cards.invalid') {
   const [server, correction] = blocks('js');
   const json = (value) => ({ mimeType: 'application/json', text: JSON.stringify(value) });
   const entry = (path, body, reply) => ({
     request: {
       method: 'POST',
       url: origin + path,
-      headers: [{ name: 'X-Api-Key', value: recordedKey }],
+      headers: [{ name: 'X-Api-Key', value: recordedApiKey }],
       postData: json(body),
     },
     response: { status: 200, content: json(reply) },

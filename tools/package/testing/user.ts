@@ -5,16 +5,16 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
 
-export const root = path.resolve(import.meta.dirname, '../../..');
+export const repositoryRoot = path.resolve(import.meta.dirname, '../../..');
 
 /** Copies the files that a clone would have. Packing rewrites package.json, so it is done in a copy. */
 export function copyCheckout(clone) {
   const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-    cwd: root,
+    cwd: repositoryRoot,
   });
   for (const file of String(files).split('\n')) {
-    if (file !== '' && fs.existsSync(path.join(root, file)))
-      fs.cpSync(path.join(root, file), path.join(clone, file));
+    if (file !== '' && fs.existsSync(path.join(repositoryRoot, file)))
+      fs.cpSync(path.join(repositoryRoot, file), path.join(clone, file));
   }
 }
 
@@ -22,9 +22,9 @@ export function copyCheckout(clone) {
 export async function packCheckout({ cwd: clone, run }) {
   copyCheckout(clone);
   // What the set-up has installed and built here need not be made again.
-  fs.symlinkSync(path.join(root, 'node_modules'), path.join(clone, 'node_modules'));
+  fs.symlinkSync(path.join(repositoryRoot, 'node_modules'), path.join(clone, 'node_modules'));
   for (const built of ['.cache/pages', 'src/servers/console/page/dist', 'systems/barbershop/page/dist']) {
-    fs.cpSync(path.join(root, built), path.join(clone, built), { recursive: true });
+    fs.cpSync(path.join(repositoryRoot, built), path.join(clone, built), { recursive: true });
   }
   await run('npm pack --silent --pack-destination ..');
   return fs.globSync(path.join(clone, '../holdfast-*.tgz'))[0];
@@ -60,7 +60,7 @@ export function openTerminal(work, folder, version) {
 }
 
 /** Runs the project's topology on free ports. Resolves when all of it is ready. */
-export async function up({ cwd, env, run }, config = 'holdfast.config.ts') {
+export async function startProjectTopology({ cwd, env, run }, config = 'holdfast.config.ts') {
   fs.writeFileSync(
     path.join(cwd, 'free.mjs'),
     `import config from './${config}';
@@ -101,8 +101,8 @@ export async function up({ cwd, env, run }, config = 'holdfast.config.ts') {
 }
 
 /** Starts the project that `init` writes, tries it, and returns it. */
-export async function tryApp(user, config) {
-  const app = await up(user, config);
+export async function smokeTestStarterApp(user, config) {
+  const app = await startProjectTopology(user, config);
   const order = '{"id":"o1","email":"ada@example.com","cents":250}';
   await expect.poll(() => app.post('/orders', order), { timeout: 20_000 }).toBe('{"payment":1}');
   await expect
@@ -124,7 +124,9 @@ export async function tryApp(user, config) {
   return app;
 }
 
-const entries = Object.keys(JSON.parse(fs.readFileSync(path.join(root, 'package.json'), 'utf8')).exports)
+const entries = Object.keys(
+  JSON.parse(fs.readFileSync(path.join(repositoryRoot, 'package.json'), 'utf8')).exports,
+)
   .filter((entry) => !/package\.json|acceptance|browser/.test(entry))
   .map((entry) => `holdfast${entry.slice(1)}`);
 
@@ -133,5 +135,7 @@ export async function expectLibraryToWork({ cwd, run }) {
   const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`).join('');
   fs.writeFileSync(path.join(cwd, 'entries.mts'), lines);
   await run('node entries.mts');
-  await run(`${root}/node_modules/.bin/tsc --ignoreConfig --noEmit --strict --module nodenext entries.mts`);
+  await run(
+    `${repositoryRoot}/node_modules/.bin/tsc --ignoreConfig --noEmit --strict --module nodenext entries.mts`,
+  );
 }

@@ -1,8 +1,8 @@
-import type { Rule } from '../finding.ts';
+import type { LintRule } from '../finding.ts';
 import { srcFolderOf } from '../layout.ts';
 
 /** ARCHITECTURE.md must name each folder of src, and a group's README each folder in that group. */
-export const architecture: Rule = {
+export const architectureDocRule: LintRule = {
   name: 'architecture',
   *check(tree) {
     const missing = new Map<string, string>();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { dependencies } from './dependencies.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { declaredDependenciesRule } from './dependencies.ts';
 
 const packageJson = JSON.stringify({
   name: 'holdfast',
@@ -18,14 +18,14 @@ describe('dependencies', () => {
       'tools/a.ts': "import 'fast-check';",
       'systems/shop/page/a.ts': "import 'fast-check';",
     };
-    expect(findingsOf(dependencies, files)).toEqual([
+    expect(lintFindingsForFiles(declaredDependenciesRule, files)).toEqual([
       'src/foundation/std/a.ts:4 dependencies: "fast-check" is not among the dependencies users get.',
     ]);
   });
 
   it('reports an import of holdfast that package.json does not export', () => {
     const files = { 'package.json': packageJson, 'bench/a.ts': "import 'holdfast/nothing';" };
-    expect(findingsOf(dependencies, files)).toEqual([
+    expect(lintFindingsForFiles(declaredDependenciesRule, files)).toEqual([
       'bench/a.ts:1 dependencies: package.json exports no "holdfast/nothing".',
     ]);
   });

@@ -1,23 +1,23 @@
-import type { Rule } from '../finding.ts';
-import { isPage, isTest, isUnder } from '../layout.ts';
+import type { LintRule } from '../finding.ts';
+import { isPathInFolder, isTestFile, isWebPageSource } from '../layout.ts';
 
 const exampleDependencies = ['@duckdb/node-api'];
 
 /** Shipped code imports only the package's dependencies. The acceptance suites are tests that users call. */
-export const dependencies: Rule = {
+export const declaredDependenciesRule: LintRule = {
   name: 'dependencies',
   *check(tree) {
     for (const { path: file, imports } of tree.sources) {
-      const ships = isUnder(file, 'src') || isUnder(file, 'systems');
-      const isProof = isTest(file) || isUnder(file, 'src/foundation/host/acceptance');
-      const isHeld = ships && !isProof && !isPage(file);
+      const ships = isPathInFolder(file, 'src') || isPathInFolder(file, 'systems');
+      const isProof = isTestFile(file) || isPathInFolder(file, 'src/foundation/host/acceptance');
+      const isHeld = ships && !isProof && !isWebPageSource(file);
       for (const { target, line, typeOnly, specifier } of imports) {
         if (target.kind === 'missing') {
           yield { file, line, sentence: `package.json exports no "${specifier}".` };
         } else if (target.kind === 'package' && isHeld && !typeOnly) {
           if (target.name in tree.manifest.dependencies) continue;
           // `holdfast init` gives an example the packages that only it needs.
-          if (isUnder(file, 'systems') && exampleDependencies.includes(target.name)) continue;
+          if (isPathInFolder(file, 'systems') && exampleDependencies.includes(target.name)) continue;
           const sentence = `"${target.name}" is not among the dependencies users get.`;
           yield { file, line, sentence };
         }

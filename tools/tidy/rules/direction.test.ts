@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { direction } from './direction.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { importDirectionRule } from './direction.ts';
 
 describe('direction', () => {
   it('allows imports from a lower layer', () => {
     const text = "import { a } from '../../foundation/std/index.ts';\nimport { b } from './b.ts';";
-    expect(findingsOf(direction, { 'src/network/calls/a.ts': text })).toEqual([]);
+    expect(lintFindingsForFiles(importDirectionRule, { 'src/network/calls/a.ts': text })).toEqual([]);
   });
 
   it('finds imports that point up or sideways, types and re-exports too', () => {
@@ -17,7 +17,7 @@ describe('direction', () => {
       'src/network/calls/late.ts':
         "export const load = () => import('../../application/service/index.ts');",
     };
-    expect(findingsOf(direction, files).sort()).toEqual([
+    expect(lintFindingsForFiles(importDirectionRule, files).sort()).toEqual([
       'src/foundation/host/inline.ts:1 direction: ' +
         'src/foundation/host imports from src/network/calls, which stands above it.',
       'src/foundation/std/up.ts:1 direction: ' +
@@ -35,23 +35,31 @@ describe('direction', () => {
       /* import type { B } from '../cli/index.ts'; */
       const text = "import { c } from '../cli/index.ts'";
       const more = \`import type { D } from '../cli/index.ts'\`;`;
-    expect(findingsOf(direction, { 'src/foundation/std/a.ts': text })).toEqual([]);
+    expect(lintFindingsForFiles(importDirectionRule, { 'src/foundation/std/a.ts': text })).toEqual([]);
   });
 
   it('lets tests, and only tests, use the simulator from below it', () => {
     const text = "import { simulate } from '../../verification/simulator/index.ts';";
-    expect(findingsOf(direction, { 'src/foundation/host/a.test.ts': text })).toEqual([]);
-    expect(findingsOf(direction, { 'src/foundation/host/a.ts': text })).toHaveLength(1);
+    expect(lintFindingsForFiles(importDirectionRule, { 'src/foundation/host/a.test.ts': text })).toEqual(
+      [],
+    );
+    expect(lintFindingsForFiles(importDirectionRule, { 'src/foundation/host/a.ts': text })).toHaveLength(1);
   });
 
   it('reports an import from outside src into the platform', () => {
-    expect(findingsOf(direction, { 'src/cli/a.ts': "import '../../systems/echo/system.ts';" })).toEqual([
+    expect(
+      lintFindingsForFiles(importDirectionRule, {
+        'src/cli/a.ts': "import '../../systems/echo/system.ts';",
+      }),
+    ).toEqual([
       'src/cli/a.ts:1 direction: The platform does not import from outside src (systems/echo/system.ts).',
     ]);
   });
 
   it('reports a folder that is missing from the layer order', () => {
-    expect(findingsOf(direction, { 'src/new/a.ts': "import '../foundation/std/index.ts';" })).toEqual([
+    expect(
+      lintFindingsForFiles(importDirectionRule, { 'src/new/a.ts': "import '../foundation/std/index.ts';" }),
+    ).toEqual([
       'src/new/a.ts:1 direction: src/new has no place in the order of folders in tools/tidy/layout.ts.',
     ]);
   });

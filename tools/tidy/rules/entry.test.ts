@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf, manifest } from '../small-tree.ts';
-import { entry } from './entry.ts';
+import { lintFindingsForFiles, testPackageJson } from '../small-tree.ts';
+import { importViaIndexRule } from './entry.ts';
 
 describe('entry', () => {
   it('allows importing a folder through its index or a known sub-entry', () => {
@@ -8,7 +8,7 @@ describe('entry', () => {
       import { a } from '../foundation/std/index.ts';
       import { b } from '../foundation/host/node/index.ts';
       import { c } from './core/c.ts';`;
-    expect(findingsOf(entry, { 'src/cli/a.ts': text })).toEqual([]);
+    expect(lintFindingsForFiles(importViaIndexRule, { 'src/cli/a.ts': text })).toEqual([]);
   });
 
   it('reports an import that bypasses the index of a folder', () => {
@@ -16,7 +16,7 @@ describe('entry', () => {
       'src/cli/a.ts': "import { a } from '../foundation/std/heap.ts';",
       'src/cli/b.ts': "import { b } from '../foundation/host/node/disk.ts';",
     };
-    expect(findingsOf(entry, files)).toEqual([
+    expect(lintFindingsForFiles(importViaIndexRule, files)).toEqual([
       'src/cli/a.ts:1 entry: src/foundation/std is entered only through src/foundation/std/index.ts.',
       'src/cli/b.ts:1 entry: src/foundation/host is entered only through src/foundation/host/node/index.ts.',
     ]);
@@ -24,13 +24,13 @@ describe('entry', () => {
 
   it('requires the package name outside src, and relative paths inside', () => {
     const files = {
-      'package.json': manifest('foundation/std'),
+      'package.json': testPackageJson('foundation/std'),
       'systems/echo/a.ts': "import { a } from '../../src/foundation/std/index.ts';",
       'bench/b.ts': "import { b } from '../src/network/calls/index.ts';",
       'simulations/c.ts': "import { c } from 'holdfast/std';",
       'src/network/calls/d.ts': "import { d } from 'holdfast/std';",
     };
-    expect(findingsOf(entry, files).sort()).toEqual([
+    expect(lintFindingsForFiles(importViaIndexRule, files).sort()).toEqual([
       'bench/b.ts:1 entry: From out here the platform is imported by its name, ' +
         'once package.json exports src/network/calls/index.ts.',
       'src/network/calls/d.ts:1 entry: ' +

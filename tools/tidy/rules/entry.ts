@@ -1,9 +1,9 @@
-import { importRule } from '../import-rule.ts';
-import { isUnder, srcFolderOf, subEntries } from '../layout.ts';
-import type { Tree } from '../tree.ts';
+import { defineImportLintRule } from '../import-rule.ts';
+import { importableSubfolders, isPathInFolder, srcFolderOf } from '../layout.ts';
+import type { RepositoryTree } from '../tree.ts';
 
 /** A folder of src is entered through its index; from outside src, by the name of the package. */
-export const entry = importRule('entry', ({ from, to, specifier }, tree) => {
+export const importViaIndexRule = defineImportLintRule('entry', ({ from, to, specifier }, tree) => {
   const own = srcFolderOf(from);
   const other = srcFolderOf(to);
   if (other === undefined || other === own) return undefined;
@@ -17,11 +17,11 @@ export const entry = importRule('entry', ({ from, to, specifier }, tree) => {
 });
 
 function entryTo(file: string): string {
-  const sub = subEntries.find((folder) => isUnder(file, folder));
+  const sub = importableSubfolders.find((folder) => isPathInFolder(file, folder));
   return `${sub ?? `src/${srcFolderOf(file)}`}/index.ts`;
 }
 
-function byName(tree: Tree, file: string): string {
+function byName(tree: RepositoryTree, file: string): string {
   const index = entryTo(file);
   const found = Object.entries(tree.manifest.exports).find(([, target]) => target === `./${index}`);
   if (found === undefined) return `by its name, once package.json exports ${index}`;

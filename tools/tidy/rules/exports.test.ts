@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { exports } from './exports.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { packageExportsRule } from './exports.ts';
 
 describe('exports', () => {
   it('reports exports and binaries that are missing, or exports that are not an index', () => {
@@ -17,7 +17,7 @@ describe('exports', () => {
       'src/foundation/std/index.ts': '',
       'src/foundation/std/heap.ts': '',
     };
-    expect(findingsOf(exports, files)).toEqual([
+    expect(lintFindingsForFiles(packageExportsRule, files)).toEqual([
       'package.json:4 exports: "./a" leads to src/a/index.ts, which is not there.',
       'package.json:5 exports: "./b" leads to src/foundation/std/heap.ts, which is not an index.ts.',
       'package.json:8 exports: "holdfast" leads to src/cli/bin.mjs, which is not there.',

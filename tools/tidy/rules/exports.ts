@@ -1,13 +1,16 @@
-import type { Rule } from '../finding.ts';
-import { lineAt } from '../walk.ts';
+import type { LintRule } from '../finding.ts';
+import { lineNumberAtOffset } from '../walk.ts';
 
 /** Every export of package.json exists and is an index file. */
-export const exports: Rule = {
+export const packageExportsRule: LintRule = {
   name: 'exports',
   *check(tree) {
     const text = tree.files.get('package.json')?.text ?? '';
     const at = (value: string): { file: string; line: number } => {
-      return { file: 'package.json', line: lineAt(text, Math.max(text.indexOf(`"${value}"`), 0)) };
+      return {
+        file: 'package.json',
+        line: lineNumberAtOffset(text, Math.max(text.indexOf(`"${value}"`), 0)),
+      };
     };
     const { exports, bin } = tree.manifest;
     for (const [name, target] of [...Object.entries(exports), ...Object.entries(bin)]) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { functionSize } from './function-size.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { functionLengthRule } from './function-size.ts';
 
 const lines = (count: number): string => 'f();\n'.repeat(count);
 
@@ -11,7 +11,7 @@ function fits() {\n${lines(68)}}
 function long(): void {\n${lines(69)}}
 class A { method() {\n${lines(69)}} }
 const arrow = () => {\n${lines(69)}};`;
-    expect(findingsOf(functionSize, { 'src/foundation/std/a.ts': text })).toEqual([
+    expect(lintFindingsForFiles(functionLengthRule, { 'src/foundation/std/a.ts': text })).toEqual([
       'src/foundation/std/a.ts:72 function-size: 71 lines, at most 70: give its steps names.',
       'src/foundation/std/a.ts:143 function-size: 71 lines, at most 70: give its steps names.',
       'src/foundation/std/a.ts:214 function-size: 71 lines, at most 70: give its steps names.',
@@ -24,7 +24,7 @@ describe('a', () => {\n${lines(80)}});
 it.each([1])('b', () => {\n${lines(80)}});
 export function suite() { describe('c', () => {\n${lines(80)}}); }
 function step() {\n${lines(80)}}`;
-    expect(findingsOf(functionSize, { 'src/foundation/std/a.test.ts': text })).toEqual([
+    expect(lintFindingsForFiles(functionLengthRule, { 'src/foundation/std/a.test.ts': text })).toEqual([
       'src/foundation/std/a.test.ts:248 function-size: 82 lines, at most 70: give its steps names.',
     ]);
   });

@@ -1,8 +1,8 @@
 import type { AnyNode, BlockStatement, Function as FunctionNode, Node } from 'acorn';
-import type { Rule } from '../finding.ts';
+import type { LintRule } from '../finding.ts';
 import { limits } from '../limits.ts';
-import type { Source } from '../source.ts';
-import { lineOf, walk } from '../walk.ts';
+import type { ParsedSourceFile } from '../source.ts';
+import { lineNumberOfNode, walkAst } from '../walk.ts';
 
 const kinds = new Set(['FunctionDeclaration', 'FunctionExpression', 'ArrowFunctionExpression']);
 const testCalls = new Set([
@@ -11,22 +11,22 @@ const testCalls = new Set([
 ]);
 
 /** A function must fit on one screen. Tests and test suites may be longer. */
-export const functionSize: Rule = {
+export const functionLengthRule: LintRule = {
   name: 'function-size',
   *check(tree) {
     for (const source of tree.sources) {
       for (const node of longFunctions(source)) {
         const sentence = `${linesOf(node)} lines, at most ${limits.functionLinesMax}: give its steps names.`;
-        yield { file: source.path, line: lineOf(node), sentence };
+        yield { file: source.path, line: lineNumberOfNode(node), sentence };
       }
     }
   },
 };
 
-function longFunctions(source: Source): Node[] {
+function longFunctions(source: ParsedSourceFile): Node[] {
   const hasTests = source.imports.some((site) => site.specifier === 'vitest');
   const found: Node[] = [];
-  walk(source.program, (node, parent) => {
+  walkAst(source.program, (node, parent) => {
     if (!kinds.has(node.type) || linesOf(node) <= limits.functionLinesMax) return;
     const exempt = hasTests && (isTestCall(parent) || groupsTests(node as FunctionNode));
     if (!exempt) found.push(node);
@@ -35,7 +35,7 @@ function longFunctions(source: Source): Node[] {
 }
 
 function linesOf(node: Node): number {
-  return (node.loc?.end.line ?? 0) - lineOf(node) + 1;
+  return (node.loc?.end.line ?? 0) - lineNumberOfNode(node) + 1;
 }
 
 /** `it('...', fn)`, `describe.each(...)('...', fn)` and the like. */

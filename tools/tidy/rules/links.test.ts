@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { links } from './links.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { brokenLinksRule } from './links.ts';
 
 const guide = `# The *first* guide: what \`up\` does
 
@@ -20,7 +20,9 @@ function broken(page: string): string[] {
     'src/foundation/std/a.ts': '',
     'docs/a b.png': '',
   };
-  return findingsOf(links, files).map((finding) => /The link (.*)\.$/.exec(finding)?.[1] ?? finding);
+  return lintFindingsForFiles(brokenLinksRule, files).map(
+    (finding) => /The link (.*)\.$/.exec(finding)?.[1] ?? finding,
+  );
 }
 
 describe('links', () => {

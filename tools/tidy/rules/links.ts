@@ -1,11 +1,11 @@
 import path from 'node:path';
-import type { Rule } from '../finding.ts';
+import type { LintRule } from '../finding.ts';
 import { findAnchors, findLinks } from '../markdown.ts';
-import type { Tree } from '../tree.ts';
-import { lineAt } from '../walk.ts';
+import type { RepositoryTree } from '../tree.ts';
+import { lineNumberAtOffset } from '../walk.ts';
 
 /** Every link within the repository must lead to an existing file, folder or heading. */
-export const links: Rule = {
+export const brokenLinksRule: LintRule = {
   name: 'links',
   *check(tree) {
     const anchors = new Map<string, Set<string>>();
@@ -17,7 +17,7 @@ export const links: Rule = {
         if (problem === undefined) continue;
         yield {
           file: page.path,
-          line: lineAt(page.text, offset),
+          line: lineNumberAtOffset(page.text, offset),
           sentence: `The link ${target} leads to ${problem}.`,
         };
       }
@@ -26,7 +26,7 @@ export const links: Rule = {
 };
 
 function problemOf(
-  tree: Tree,
+  tree: RepositoryTree,
   anchors: Map<string, Set<string>>,
   page: string,
   target: string,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { names } from './names.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { fileNamingRule } from './names.ts';
 
 describe('names', () => {
   it('reports vague words such as utils in file and folder names', () => {
@@ -9,7 +9,7 @@ describe('names', () => {
       'src/shared/a.ts': '',
       'src/network/calls/http-utils.test.ts': '',
     };
-    expect(findingsOf(names, files)).toEqual([
+    expect(lintFindingsForFiles(fileNamingRule, files)).toEqual([
       'src/shared:1 names: "shared" says nothing: name what is in it.',
       'src/foundation/std/helpers.ts:1 names: "helpers" says nothing: name what is in it.',
       'src/network/calls/http-utils.test.ts:1 names: "utils" says nothing: name what is in it.',
@@ -25,7 +25,7 @@ export function clockHelper() {}
 export class Common {}
 const a = 1;
 export { a as shared };`;
-    const found = findingsOf(names, { 'src/foundation/std/a.ts': text }).map((finding) =>
+    const found = lintFindingsForFiles(fileNamingRule, { 'src/foundation/std/a.ts': text }).map((finding) =>
       /:(\d+) .*"(\w+)"/.exec(finding),
     );
     expect(found.map((match) => `${match?.[1]} ${match?.[2]}`).sort()).toEqual([
@@ -40,6 +40,6 @@ export const database = 1, baseAddress = 2, base64 = 3, implied = 4, management 
 class Manager {}
 // export class Helper {}
 export const text = 'export class Helper {}';`;
-    expect(findingsOf(names, { 'src/foundation/std/base64.ts': text })).toEqual([]);
+    expect(lintFindingsForFiles(fileNamingRule, { 'src/foundation/std/base64.ts': text })).toEqual([]);
   });
 });

@@ -1,10 +1,10 @@
 import path from 'node:path';
 import type { AnyNode } from 'acorn';
-import type { Finding, Rule } from '../finding.ts';
+import type { LintFinding, LintRule } from '../finding.ts';
 import { declaredNames } from '../globals.ts';
-import { isGenerated } from '../layout.ts';
-import type { Source } from '../source.ts';
-import { lineAt, lineOf, walk } from '../walk.ts';
+import { isGeneratedFile } from '../layout.ts';
+import type { ParsedSourceFile } from '../source.ts';
+import { lineNumberAtOffset, lineNumberOfNode, walkAst } from '../walk.ts';
 
 /** Vague words that do not say what something is. */
 const empty = /^(utils?|utilit(y|ies)|helpers?|commons?|managers?|base|impls?|shared)$/;
@@ -12,11 +12,11 @@ const empty = /^(utils?|utilit(y|ies)|helpers?|commons?|managers?|base|impls?|sh
 const emptyInFront = /^(Base|Common|Shared)$/;
 
 /** Names must use the vocabulary of the domain. */
-export const names: Rule = {
+export const fileNamingRule: LintRule = {
   name: 'names',
   *check(tree) {
     for (const place of [...tree.folders, ...tree.files.keys()]) {
-      if (isGenerated(`${place}/`)) continue;
+      if (isGeneratedFile(`${place}/`)) continue;
       const word = path.posix
         .basename(place)
         .split(/[-._]/)
@@ -28,7 +28,7 @@ export const names: Rule = {
   },
 };
 
-function* emptyExports(source: Source): Iterable<Finding> {
+function* emptyExports(source: ParsedSourceFile): Iterable<LintFinding> {
   for (const { name, line } of exportsOf(source)) {
     const words = name.split(/(?<=[a-z0-9])(?=[A-Z])|_/);
     const last = words.at(-1)?.toLowerCase() ?? '';
@@ -37,13 +37,13 @@ function* emptyExports(source: Source): Iterable<Finding> {
   }
 }
 
-function exportsOf(source: Source): { name: string; line: number }[] {
+function exportsOf(source: ParsedSourceFile): { name: string; line: number }[] {
   const found: { name: string; line: number }[] = [];
-  walk(source.program, (node) => {
-    for (const name of exportedBy(node as AnyNode)) found.push({ name, line: lineOf(node) });
+  walkAst(source.program, (node) => {
+    for (const name of exportedBy(node as AnyNode)) found.push({ name, line: lineNumberOfNode(node) });
   });
   for (const match of source.types.matchAll(/\bexport\s+(?:declare\s+)?(?:interface|type)\s+(\w+)/g)) {
-    found.push({ name: match[1] ?? '', line: lineAt(source.types, match.index) });
+    found.push({ name: match[1] ?? '', line: lineNumberAtOffset(source.types, match.index) });
   }
   return found;
 }

@@ -1,19 +1,19 @@
 import path from 'node:path';
-import { neededServers } from '../../test/servers.ts';
-import type { Rule } from '../finding.ts';
-import { isTest, isUnder } from '../layout.ts';
-import type { Source } from '../source.ts';
-import type { Tree } from '../tree.ts';
+import { testServerDependencies } from '../../test/servers.ts';
+import type { LintRule } from '../finding.ts';
+import { isPathInFolder, isTestFile } from '../layout.ts';
+import type { ParsedSourceFile } from '../source.ts';
+import type { RepositoryTree } from '../tree.ts';
 
 /**
  * A test that needs a server says so in its name, `store.redis.test.ts`, and no other test does: it is left
  * out where the server is missing. These need the server: a module called `testing/redis...`, its importers,
  * and test code that imports the client library itself.
  */
-export const neededServer: Rule = {
+export const testServerSuffixRule: LintRule = {
   name: 'needed-server',
   *check(tree) {
-    for (const { name: server, client } of neededServers) {
+    for (const { name: server, client } of testServerDependencies) {
       const needing = needingFiles(tree, server, client);
       for (const { path: file } of tree.sources) {
         if (!file.endsWith('.test.ts')) continue;
@@ -29,10 +29,14 @@ export const neededServer: Rule = {
 };
 
 /** Returns the test code that needs the server, directly or through its imports. */
-function needingFiles(tree: Tree, server: string, client: string | undefined): ReadonlySet<string> {
+function needingFiles(
+  tree: RepositoryTree,
+  server: string,
+  client: string | undefined,
+): ReadonlySet<string> {
   // `holdfast/testing` loads a server's client only when it is used.
   const tests = tree.sources.filter(
-    ({ path: file }) => isTest(file) && !isUnder(file, 'src/entries/testing'),
+    ({ path: file }) => isTestFile(file) && !isPathInFolder(file, 'src/entries/testing'),
   );
   const needing = new Set(
     tests.filter((source) => usesServer(source, server, client)).map((source) => source.path),
@@ -44,12 +48,16 @@ function needingFiles(tree: Tree, server: string, client: string | undefined): R
   return needing;
 }
 
-function usesServer({ path: file, imports }: Source, server: string, client: string | undefined): boolean {
+function usesServer(
+  { path: file, imports }: ParsedSourceFile,
+  server: string,
+  client: string | undefined,
+): boolean {
   const isNamed = path.posix.basename(file).startsWith(server) && /\/testing\/[^/]+$/.test(file);
   return isNamed || imports.some(({ target }) => target.kind === 'package' && target.name === client);
 }
 
-function importsOneOf({ imports }: Source, files: ReadonlySet<string>): boolean {
+function importsOneOf({ imports }: ParsedSourceFile, files: ReadonlySet<string>): boolean {
   return imports.some(
     ({ target, typeOnly }) => !typeOnly && target.kind === 'file' && files.has(target.path),
   );

@@ -1,15 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf, manifest } from '../small-tree.ts';
-import { pure } from './pure.ts';
+import { lintFindingsForFiles, testPackageJson } from '../small-tree.ts';
+import { deterministicCoreRule } from './pure.ts';
 
 /** Returns the findings for a core file with this text, each as `line what`. */
 function inCore(text: string): string[] {
-  return findingsOf(pure, { 'src/network/calls/core/a.ts': text }).map((finding) => {
-    return finding
-      .replace('src/network/calls/core/a.ts:', '')
-      .replace(' pure:', '')
-      .replace(' is not for a pure file.', '');
-  });
+  return lintFindingsForFiles(deterministicCoreRule, { 'src/network/calls/core/a.ts': text }).map(
+    (finding) => {
+      return finding
+        .replace('src/network/calls/core/a.ts:', '')
+        .replace(' pure:', '')
+        .replace(' is not for a pure file.', '');
+    },
+  );
 }
 
 describe('pure', () => {
@@ -60,20 +62,20 @@ describe('pure', () => {
       'src/foundation/std/a.ts': 'Date.now();',
       'src/foundation/std/a.test.ts': 'Date.now();',
     };
-    expect(findingsOf(pure, files)).toEqual([
+    expect(lintFindingsForFiles(deterministicCoreRule, files)).toEqual([
       'src/foundation/std/a.ts:1 pure: `Date` is not for a pure file.',
     ]);
   });
 
   it('applies to the modules that a core imports, in systems too', () => {
     const files = {
-      'package.json': manifest('foundation/std'),
+      'package.json': testPackageJson('foundation/std'),
       'systems/shop/core/a.ts': "import { b } from '../b.ts';\nimport { must } from 'holdfast/std';",
       'systems/shop/b.ts': "import { c } from './c.ts';\nimport type { D } from './d.ts';",
       'systems/shop/c.ts': 'export const c = Date.now();',
       'systems/shop/d.ts': 'export const d = Date.now();',
     };
-    expect(findingsOf(pure, files)).toEqual([
+    expect(lintFindingsForFiles(deterministicCoreRule, files)).toEqual([
       'systems/shop/c.ts:1 pure: `Date` is not for a pure file (imported by systems/shop/core/a.ts).',
     ]);
   });

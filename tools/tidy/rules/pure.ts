@@ -1,11 +1,11 @@
 import type { Node } from 'acorn';
-import type { Rule } from '../finding.ts';
-import { globalsOf } from '../globals.ts';
+import type { LintRule } from '../finding.ts';
+import { findGlobalVariableUses } from '../globals.ts';
 import type { ImportSite } from '../imports.ts';
-import { areaOf, isCore, isTest, isUnder } from '../layout.ts';
-import type { Source } from '../source.ts';
-import type { Tree } from '../tree.ts';
-import { lineOf, walk } from '../walk.ts';
+import { isPathInFolder, isProtocolCoreFile, isTestFile, owningFolderOf } from '../layout.ts';
+import type { ParsedSourceFile } from '../source.ts';
+import type { RepositoryTree } from '../tree.ts';
+import { lineNumberOfNode, walkAst } from '../walk.ts';
 
 /** Globals that introduce time, randomness, asynchrony or I/O. */
 const impure = new Set([
@@ -15,7 +15,7 @@ const impure = new Set([
 ]);
 
 /** Cores, std, and the modules that a core imports from its own folder must be deterministic. */
-export const pure: Rule = {
+export const deterministicCoreRule: LintRule = {
   name: 'pure',
   *check(tree) {
     for (const [source, reachedFrom] of pureSources(tree)) {
@@ -28,12 +28,12 @@ export const pure: Rule = {
 };
 
 /** Returns the files that must be pure, each with the core that imports it unless it is a core itself. */
-function pureSources(tree: Tree): Map<Source, string | undefined> {
+function pureSources(tree: RepositoryTree): Map<ParsedSourceFile, string | undefined> {
   const byPath = new Map(tree.sources.map((source) => [source.path, source]));
-  const found = new Map<Source, string | undefined>();
+  const found = new Map<ParsedSourceFile, string | undefined>();
   for (const source of tree.sources) {
-    const isStd = isUnder(source.path, 'src/foundation/std') && !isTest(source.path);
-    if (isStd || isCore(source.path)) found.set(source, undefined);
+    const isStd = isPathInFolder(source.path, 'src/foundation/std') && !isTestFile(source.path);
+    if (isStd || isProtocolCoreFile(source.path)) found.set(source, undefined);
   }
   // A Map visits what is added during the visit: this follows imports to the end.
   for (const [source, reachedFrom] of found) {
@@ -46,16 +46,16 @@ function pureSources(tree: Tree): Map<Source, string | undefined> {
   return found;
 }
 
-function impureNodes(source: Source): { line: number; what: string }[] {
+function impureNodes(source: ParsedSourceFile): { line: number; what: string }[] {
   const found: { line: number; what: string }[] = [];
   const add = (node: Node, what: string): void => {
-    found.push({ line: lineOf(node), what });
+    found.push({ line: lineNumberOfNode(node), what });
   };
-  for (const { name, member, node } of globalsOf(source.program)) {
+  for (const { name, member, node } of findGlobalVariableUses(source.program)) {
     if (impure.has(name)) add(node, `\`${name}\``);
     if (name === 'Math' && member === 'random') add(node, '`Math.random`');
   }
-  walk(source.program, (node) => {
+  walkAst(source.program, (node) => {
     if (node.type === 'AwaitExpression') add(node, '`await`');
     if (node.type === 'ImportExpression') add(node, '`import()`');
     if (node.type === 'MetaProperty' && 'meta' in node && isNamed(node.meta, 'import'))
@@ -70,13 +70,13 @@ function isNamed(node: unknown, name: string): boolean {
   return typeof node === 'object' && node !== null && 'name' in node && node.name === name;
 }
 
-function impureImports(source: Source): { line: number; what: string }[] {
+function impureImports(source: ParsedSourceFile): { line: number; what: string }[] {
   return source.imports
     .filter((site) => !site.typeOnly && !isAllowed(source, site))
     .map(({ line, specifier }) => ({ line, what: `Importing "${specifier}" as more than a type` }));
 }
 
-function isAllowed(source: Source, site: ImportSite): boolean {
+function isAllowed(source: ParsedSourceFile, site: ImportSite): boolean {
   if (site.target.kind !== 'file') return false;
   return isOwn(source, site) || site.target.path === 'src/foundation/std/index.ts';
 }
@@ -85,7 +85,7 @@ function isAllowed(source: Source, site: ImportSite): boolean {
  * Whether the import is of the same folder of src, or the same system, and loaded at run time. A driver never
  * counts as a core's own.
  */
-function isOwn(source: Source, { target, typeOnly }: ImportSite): boolean {
+function isOwn(source: ParsedSourceFile, { target, typeOnly }: ImportSite): boolean {
   if (target.kind !== 'file' || typeOnly || target.path.includes('/driver/')) return false;
-  return areaOf(source.path) === areaOf(target.path);
+  return owningFolderOf(source.path) === owningFolderOf(target.path);
 }

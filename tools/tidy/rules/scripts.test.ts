@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { scripts } from './scripts.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { npmScriptsRule } from './scripts.ts';
 
 const presim = 'node tools/setup.mjs';
 
@@ -13,7 +13,7 @@ describe('scripts', () => {
       '.ci/run': 'npm test',
       'CHANGELOG.md': 'There was an `npm run once`.',
     };
-    expect(findingsOf(scripts, files).sort()).toEqual([
+    expect(lintFindingsForFiles(npmScriptsRule, files).sort()).toEqual([
       '.ci/run:1 scripts: package.json has no script "test".',
       'README.md:2 scripts: package.json has no script "nothing".',
       'README.md:2 scripts: package.json has no script "start".',
@@ -22,7 +22,7 @@ describe('scripts', () => {
 
   it('reports a script whose file is missing or that lacks the set-up step', () => {
     const text = JSON.stringify({ scripts: { presim, sim: 'node gone.ts', lint: 'biome' } }, null, 1);
-    expect(findingsOf(scripts, { 'package.json': text, 'tools/setup.mjs': '' })).toEqual([
+    expect(lintFindingsForFiles(npmScriptsRule, { 'package.json': text, 'tools/setup.mjs': '' })).toEqual([
       'package.json:4 scripts: The script "sim" starts gone.ts, which is not there.',
       'package.json:5 scripts: "prelint" must be "node tools/setup.mjs", for lint to work on a fresh clone.',
     ]);

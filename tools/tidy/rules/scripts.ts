@@ -1,5 +1,5 @@
-import type { Rule } from '../finding.ts';
-import { lineAt } from '../walk.ts';
+import type { LintRule } from '../finding.ts';
+import { lineNumberAtOffset } from '../walk.ts';
 
 const mention = /\bnpm (?:run (?:-\S+ )*([a-z][\w:-]*)|(start|test)\b)/g;
 /** Lifecycle scripts, which npm runs by itself. */
@@ -7,7 +7,7 @@ const lifecycle = /^(prepare|prepublishOnly|prepack|postpack|install|preinstall|
 const setup = 'node tools/setup.mjs';
 
 /** The npm scripts that docs name must exist, start existing files, and run the set-up first. */
-export const scripts: Rule = {
+export const npmScriptsRule: LintRule = {
   name: 'scripts',
   *check(tree) {
     const known = tree.manifest.scripts;
@@ -19,7 +19,7 @@ export const scripts: Rule = {
         if (name in known) continue;
         yield {
           file: path,
-          line: lineAt(text, match.index),
+          line: lineNumberAtOffset(text, match.index),
           sentence: `package.json has no script "${name}".`,
         };
       }
@@ -44,5 +44,5 @@ export const scripts: Rule = {
 
 function lineOfScript(manifest: string, name: string): number {
   const block = Math.max(manifest.indexOf('"scripts"'), 0);
-  return lineAt(manifest, Math.max(manifest.indexOf(`"${name}":`, block), 0));
+  return lineNumberAtOffset(manifest, Math.max(manifest.indexOf(`"${name}":`, block), 0));
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { size } from './size.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { fileLengthRule } from './size.ts';
 
 describe('size', () => {
   it('limits source files to 400 lines, allows longer tests, and exempts generated code', () => {
@@ -10,7 +10,7 @@ describe('size', () => {
       'src/foundation/std/long.test.ts': '\n'.repeat(500),
       'src/network/grpc/gen/long.ts': '\n'.repeat(900),
     };
-    expect(findingsOf(size, files)).toEqual([
+    expect(lintFindingsForFiles(fileLengthRule, files)).toEqual([
       'src/foundation/std/long.ts:401 size: 401 lines, at most 400: which two concepts are in here?',
     ]);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { syntax } from './syntax.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { erasableSyntaxRule } from './syntax.ts';
 
 describe('syntax', () => {
   it('reports syntax that Node cannot run without a compiler', () => {
@@ -10,9 +10,8 @@ describe('syntax', () => {
       'src/foundation/std/c.ts':
         'export const c = <T,>(a: T): T => a satisfies unknown as T;\nusing d = f();\n',
     };
-    expect(findingsOf(syntax, files).map((finding) => finding.split(':', 2).join(':'))).toEqual([
-      'src/foundation/std/a.ts:1 syntax',
-      'src/foundation/std/b.mjs:2 syntax',
-    ]);
+    expect(
+      lintFindingsForFiles(erasableSyntaxRule, files).map((finding) => finding.split(':', 2).join(':')),
+    ).toEqual(['src/foundation/std/a.ts:1 syntax', 'src/foundation/std/b.mjs:2 syntax']);
   });
 });

@@ -1,7 +1,7 @@
-import type { Rule } from '../finding.ts';
+import type { LintRule } from '../finding.ts';
 
 /** Every file runs as it is written: no TypeScript that needs to be compiled. */
-export const syntax: Rule = {
+export const erasableSyntaxRule: LintRule = {
   name: 'syntax',
   *check(tree) {
     for (const source of tree.sources) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { todo } from './todo.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { todoCommentRule } from './todo.ts';
 
 describe('todo', () => {
   it('reports a TODO or FIXME comment without an issue number', () => {
@@ -14,7 +14,7 @@ interface A {
 // TODO(#12): faster
 const text = 'TODO';
 const TODO = 1;`;
-    expect(findingsOf(todo, { 'src/foundation/std/a.ts': text })).toEqual([
+    expect(lintFindingsForFiles(todoCommentRule, { 'src/foundation/std/a.ts': text })).toEqual([
       'src/foundation/std/a.ts:2 todo: TODO without an issue number.',
       'src/foundation/std/a.ts:4 todo: FIXME without an issue number.',
       'src/foundation/std/a.ts:6 todo: TODO without an issue number.',

@@ -1,7 +1,7 @@
-import type { Rule } from '../finding.ts';
+import type { LintRule } from '../finding.ts';
 
 /** Work left for later is an issue; a comment may point to it. */
-export const todo: Rule = {
+export const todoCommentRule: LintRule = {
   name: 'todo',
   *check(tree) {
     for (const source of tree.sources) {

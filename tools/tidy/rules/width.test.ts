@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../small-tree.ts';
-import { width } from './width.ts';
+import { lintFindingsForFiles } from '../small-tree.ts';
+import { lineWidthRule } from './width.ts';
 
 describe('width', () => {
   it('limits code lines to 110 characters, except URLs, Markdown and generated code', () => {
@@ -10,7 +10,7 @@ describe('width', () => {
       'README.md': 'a'.repeat(300),
       'src/network/grpc/gen/a.ts': 'a'.repeat(300),
     };
-    expect(findingsOf(width, files)).toEqual([
+    expect(lintFindingsForFiles(lineWidthRule, files)).toEqual([
       'src/foundation/std/a.ts:2 width: 111 columns, at most 110.',
     ]);
   });

@@ -1,16 +1,22 @@
 import { limits } from 'holdfast/calls';
-import type { Violations } from '../rules.ts';
-import { type Attempt, type Check, type Endpoint, idOf, type Step } from '../watch.ts';
+import type { InvariantViolations } from '../rules.ts';
+import {
+  endpointInstanceId,
+  type ObservedCallAttempt,
+  type ObservedUpstreamEndpoint,
+  type UpstreamInvariantCheck,
+  type UpstreamTransition,
+} from '../watch.ts';
 
 /** Checks the rules `probe` and `ejection`: which instances are ejected, and how they return. */
-export class BreakersCheck implements Check {
-  readonly #violations: Violations;
+export class BreakersCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
 
-  constructor(violations: Violations) {
+  constructor(violations: InvariantViolations) {
     this.#violations = violations;
   }
 
-  stepped(step: Step): void {
+  stepped(step: UpstreamTransition): void {
     this.#probes(step);
     this.#ejected(step);
     for (const effect of step.effects) {
@@ -22,8 +28,8 @@ export class BreakersCheck implements Check {
   }
 
   /** The slot is taken exactly while a probe is in flight, so that none is lost. */
-  #probes({ core, inFlight }: Step): void {
-    const probes = new Map<Endpoint, number>();
+  #probes({ core, inFlight }: UpstreamTransition): void {
+    const probes = new Map<ObservedUpstreamEndpoint, number>();
     for (const { isProbe, epoch, endpoint } of inFlight) {
       if (!isProbe || epoch !== endpoint.breaker.epoch) continue;
       probes.set(endpoint, (probes.get(endpoint) ?? 0) + 1);
@@ -31,7 +37,8 @@ export class BreakersCheck implements Check {
     for (const endpoint of core.fleet.endpoints.values()) {
       const count = probes.get(endpoint) ?? 0;
       const { isProbing, state } = endpoint.breaker;
-      const say = (what: string): void => this.#violations.broken('probe', `${idOf(endpoint)} ${what}`);
+      const say = (what: string): void =>
+        this.#violations.broken('probe', `${endpointInstanceId(endpoint)} ${what}`);
       if (count > 1) say(`has ${count} probes in flight`);
       if (isProbing && count === 0) say('waits for a probe that is not in flight');
       if (!isProbing && count > 0) say('has a probe in flight and may get another');
@@ -39,32 +46,38 @@ export class BreakersCheck implements Check {
     }
   }
 
-  #ejected({ core: { fleet } }: Step): void {
+  #ejected({ core: { fleet } }: UpstreamTransition): void {
     const { eligible } = fleet;
     const count = eligible.filter(({ breaker }) => breaker.state !== 'closed').length;
     if (count <= eligible.length / 2) return;
     this.#violations.broken('ejection', `${count} of ${eligible.length} are ejected`);
   }
 
-  #ejects(id: string, { before, core, nowMs }: Step): void {
+  #ejects(id: string, { before, core, nowMs }: UpstreamTransition): void {
     // An instance that stays ejected does not reduce the remaining capacity.
-    if ([...before].some(([endpoint, { state }]) => idOf(endpoint) === id && state !== 'closed')) return;
+    if (
+      [...before].some(([endpoint, { state }]) => endpointInstanceId(endpoint) === id && state !== 'closed')
+    )
+      return;
     // Check before and after the step, since its event may have revealed or used another instance.
     const wasLeft = [...before].some(
       ([other, { isEligible, state, avoidUntilMs }]) =>
-        idOf(other) !== id && isEligible && state === 'closed' && nowMs >= avoidUntilMs,
+        endpointInstanceId(other) !== id && isEligible && state === 'closed' && nowMs >= avoidUntilMs,
     );
     const isLeft =
       wasLeft ||
       core.fleet.eligible.some(
-        (other) => idOf(other) !== id && other.breaker.state === 'closed' && nowMs >= other.avoidUntilMs,
+        (other) =>
+          endpointInstanceId(other) !== id &&
+          other.breaker.state === 'closed' &&
+          nowMs >= other.avoidUntilMs,
       );
     if (!isLeft) this.#violations.broken('ejection', `${id} is ejected, the last that could be reached`);
   }
 
-  #sent(attempt: Attempt, { before, nowMs }: Step): void {
+  #sent(attempt: ObservedCallAttempt, { before, nowMs }: UpstreamTransition): void {
     const { endpoint, isProbe, by, call } = attempt;
-    const id = idOf(endpoint);
+    const id = endpointInstanceId(endpoint);
     if (!isProbe && endpoint.breaker.state !== 'closed') {
       this.#violations.broken('ejection', `${id}, ejected, gets a call that is no probe`);
     }

@@ -1,22 +1,27 @@
-import type { Violations } from '../rules.ts';
-import type { Attempt, Check, CoreCall, Step } from '../watch.ts';
+import type { InvariantViolations } from '../rules.ts';
+import type {
+  ObservedCallAttempt,
+  ObservedUpstreamCall,
+  UpstreamInvariantCheck,
+  UpstreamTransition,
+} from '../watch.ts';
 
 /** Clocks are read in fractions of a millisecond. */
 const toleranceMs = 1;
 
 /** Checks the rule `ending` in the core. The exchange checks deadlines. */
-export class CallCompletionCheck implements Check {
-  readonly #violations: Violations;
+export class CallCompletionCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
   readonly #pausedAtMs: () => number;
-  readonly #open = new Set<CoreCall>();
+  readonly #open = new Set<ObservedUpstreamCall>();
 
   /** `pausedAtMs`: when the caller was last paused, in its own time. */
-  constructor(violations: Violations, pausedAtMs: () => number) {
+  constructor(violations: InvariantViolations, pausedAtMs: () => number) {
     this.#violations = violations;
     this.#pausedAtMs = pausedAtMs;
   }
 
-  stepped({ event, effects, ended, nowMs }: Step): void {
+  stepped({ event, effects, ended, nowMs }: UpstreamTransition): void {
     if (event.type === 'call') this.#open.add(event.call);
     for (const effect of effects) {
       if (effect.type !== 'deliver' && effect.type !== 'fail') continue;
@@ -34,7 +39,7 @@ export class CallCompletionCheck implements Check {
   }
 
   /** An attempt may last as long as its caller's timeout. */
-  #inTime({ call, sentAtMs }: Attempt, nowMs: number): void {
+  #inTime({ call, sentAtMs }: ObservedCallAttempt, nowMs: number): void {
     const { attemptTimeoutMs } = call.terms;
     if (attemptTimeoutMs === undefined || call.isCommitted || this.#pausedAtMs() >= sentAtMs) return;
     const lastedMs = nowMs - sentAtMs;

@@ -1,24 +1,24 @@
-import type { Violations } from '../rules.ts';
+import type { InvariantViolations } from '../rules.ts';
 import {
-  type Attempt,
-  type Check,
-  type Endpoint,
+  endpointInstanceId,
   type InstanceSnapshot,
-  idOf,
-  type Step,
+  type ObservedCallAttempt,
+  type ObservedUpstreamEndpoint,
+  type UpstreamInvariantCheck,
+  type UpstreamTransition,
 } from '../watch.ts';
 
 /** Rule `epoch`: an attempt that predates a breaker change or a replacement must not affect the instance. */
-export class EpochsCheck implements Check {
-  readonly #violations: Violations;
+export class StaleAttemptCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
 
-  constructor(violations: Violations) {
+  constructor(violations: InvariantViolations) {
     this.#violations = violations;
   }
 
-  stepped(step: Step): void {
-    const fresh = new Set<Endpoint>();
-    const stale = new Map<Endpoint, InstanceSnapshot>();
+  stepped(step: UpstreamTransition): void {
+    const fresh = new Set<ObservedUpstreamEndpoint>();
+    const stale = new Map<ObservedUpstreamEndpoint, InstanceSnapshot>();
     for (const { attempt } of step.ended) {
       const standing = step.before.get(attempt.endpoint);
       if (standing === undefined) continue;
@@ -30,9 +30,13 @@ export class EpochsCheck implements Check {
     }
   }
 
-  #unchanged(endpoint: Endpoint, standing: InstanceSnapshot, { effects, nowMs }: Step): void {
+  #unchanged(
+    endpoint: ObservedUpstreamEndpoint,
+    standing: InstanceSnapshot,
+    { effects, nowMs }: UpstreamTransition,
+  ): void {
     const { recent, latency, breaker, avoidUntilMs } = endpoint;
-    const id = idOf(endpoint);
+    const id = endpointInstanceId(endpoint);
     const say = (what: string): void => {
       this.#violations.broken('epoch', `late news of an earlier epoch of ${id} changes its ${what}`);
     };
@@ -51,6 +55,6 @@ export class EpochsCheck implements Check {
   }
 }
 
-function isStale({ epoch }: Attempt, standing: InstanceSnapshot): boolean {
+function isStale({ epoch }: ObservedCallAttempt, standing: InstanceSnapshot): boolean {
   return standing.isGone || epoch !== standing.epoch;
 }

@@ -1,23 +1,28 @@
-import type { Violations } from '../rules.ts';
-import { type Check, type Endpoint, idOf, type Step } from '../watch.ts';
+import type { InvariantViolations } from '../rules.ts';
+import {
+  endpointInstanceId,
+  type ObservedUpstreamEndpoint,
+  type UpstreamInvariantCheck,
+  type UpstreamTransition,
+} from '../watch.ts';
 
 /** Rule `places`: an instance's in-flight count matches the attempts that were sent and have not ended. */
-export class InFlightCountCheck implements Check {
-  readonly #violations: Violations;
+export class InFlightCountCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
   readonly #inFlightMax: number;
   /** Includes removed endpoints until their last attempt has ended. */
-  readonly #seen = new Set<Endpoint>();
+  readonly #seen = new Set<ObservedUpstreamEndpoint>();
   /** The total of attempts and streams that the transport should have open. */
   total = 0;
 
-  constructor(violations: Violations, inFlightMax: number) {
+  constructor(violations: InvariantViolations, inFlightMax: number) {
     this.#violations = violations;
     this.#inFlightMax = inFlightMax;
   }
 
-  stepped({ core, inFlight }: Step): void {
-    const calls = new Map<Endpoint, number>();
-    const streams = new Map<Endpoint, number>();
+  stepped({ core, inFlight }: UpstreamTransition): void {
+    const calls = new Map<ObservedUpstreamEndpoint, number>();
+    const streams = new Map<ObservedUpstreamEndpoint, number>();
     for (const { endpoint, call, isResponding } of inFlight) {
       const { isStream, isCounted, becomesStream } = call.terms;
       const isUncounted = (isStream && !isCounted) || (becomesStream && isResponding);
@@ -32,8 +37,9 @@ export class InFlightCountCheck implements Check {
     }
   }
 
-  #look(endpoint: Endpoint, calls = 0, streams = 0): void {
-    const say = (what: string): void => this.#violations.broken('places', `${idOf(endpoint)} ${what}`);
+  #look(endpoint: ObservedUpstreamEndpoint, calls = 0, streams = 0): void {
+    const say = (what: string): void =>
+      this.#violations.broken('places', `${endpointInstanceId(endpoint)} ${what}`);
     if (endpoint.inFlight !== calls) say(`counts ${endpoint.inFlight} calls in flight, there are ${calls}`);
     if (endpoint.streams !== streams) say(`counts ${endpoint.streams} streams, there are ${streams}`);
     if (calls > this.#inFlightMax) say(`has ${calls} calls in flight, more than ${this.#inFlightMax}`);

@@ -1,27 +1,33 @@
 import { limits } from 'holdfast/calls';
-import type { Violations } from '../rules.ts';
-import { type Attempt, type Check, type CoreCall, idOf, type Step } from '../watch.ts';
+import type { InvariantViolations } from '../rules.ts';
+import {
+  endpointInstanceId,
+  type ObservedCallAttempt,
+  type ObservedUpstreamCall,
+  type UpstreamInvariantCheck,
+  type UpstreamTransition,
+} from '../watch.ts';
 
 /** Clocks are read in fractions of a millisecond. */
 const toleranceMs = 1;
 
 /** Rule `queue`: the queue is FIFO, and bounded in waiting time and length. */
-export class QueueCheck implements Check {
-  readonly #violations: Violations;
+export class CallQueueCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
   readonly #lengthMax: number;
   /**
    * When the caller was last paused, on its own clock. No call can leave the queue in time during a pause.
    */
   readonly #pausedAtMs: () => number;
-  #waiting: { readonly call: CoreCall; readonly sinceMs: number }[] = [];
+  #waiting: { readonly call: ObservedUpstreamCall; readonly sinceMs: number }[] = [];
 
-  constructor(violations: Violations, lengthMax: number, pausedAtMs: () => number) {
+  constructor(violations: InvariantViolations, lengthMax: number, pausedAtMs: () => number) {
     this.#violations = violations;
     this.#lengthMax = lengthMax;
     this.#pausedAtMs = pausedAtMs;
   }
 
-  stepped({ core, event, effects, nowMs }: Step): void {
+  stepped({ core, event, effects, nowMs }: UpstreamTransition): void {
     for (const effect of effects) {
       if (effect.type === 'send') this.#left(effect.attempt.call, effect.attempt, nowMs);
       if (effect.type === 'deliver' || effect.type === 'fail') this.#left(effect.call, undefined, nowMs);
@@ -51,7 +57,7 @@ export class QueueCheck implements Check {
     this.#violations.broken('queue', `a call waits for ${Math.round(waitedMs)} ms`);
   }
 
-  #left(call: CoreCall, attempt: Attempt | undefined, nowMs: number): void {
+  #left(call: ObservedUpstreamCall, attempt: ObservedCallAttempt | undefined, nowMs: number): void {
     const index = this.#waiting.findIndex((waiting) => waiting.call === call);
     if (index < 0) return;
     const earlier = this.#waiting.slice(0, index);
@@ -66,7 +72,11 @@ export class QueueCheck implements Check {
  * Whether a waiting call could have used the endpoint that another got: it has not tried that endpoint, and
  * did not have to skip it. Only first attempts of retryable calls can be probes.
  */
-function couldGo({ tried, terms }: CoreCall, { endpoint, isProbe }: Attempt, nowMs: number): boolean {
-  if (tried?.includes(idOf(endpoint)) === true || nowMs < endpoint.avoidUntilMs) return false;
+function couldGo(
+  { tried, terms }: ObservedUpstreamCall,
+  { endpoint, isProbe }: ObservedCallAttempt,
+  nowMs: number,
+): boolean {
+  if (tried?.includes(endpointInstanceId(endpoint)) === true || nowMs < endpoint.avoidUntilMs) return false;
   return !isProbe || (tried === undefined && terms.idempotent && terms.isWithinRetry !== true);
 }

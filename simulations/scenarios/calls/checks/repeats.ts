@@ -1,10 +1,16 @@
 import { limits, type Outcome } from 'holdfast/calls';
-import type { Violations } from '../rules.ts';
-import { type Attempt, type Check, type CoreCall, idOf, type Step } from '../watch.ts';
+import type { InvariantViolations } from '../rules.ts';
+import {
+  endpointInstanceId,
+  type ObservedCallAttempt,
+  type ObservedUpstreamCall,
+  type UpstreamInvariantCheck,
+  type UpstreamTransition,
+} from '../watch.ts';
 
 /** The recorded attempts of a call. */
 interface History {
-  readonly sent: Attempt[];
+  readonly sent: ObservedCallAttempt[];
   /** Whether every finished attempt was provably never sent. */
   neverLeft: boolean;
   isCommitted: boolean;
@@ -13,18 +19,18 @@ interface History {
 }
 
 /** Rules `budget` and `repeats`: which attempts are retried, how often, and at what cost in budget. */
-export class RepeatsCheck implements Check {
-  readonly #violations: Violations;
-  readonly #histories = new Map<CoreCall, History>();
+export class RetryRulesCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
+  readonly #histories = new Map<ObservedUpstreamCall, History>();
   #calls = 0;
   #paid = 0;
   #startedMs = Number.NaN;
 
-  constructor(violations: Violations) {
+  constructor(violations: InvariantViolations) {
     this.#violations = violations;
   }
 
-  stepped(step: Step): void {
+  stepped(step: UpstreamTransition): void {
     const { event, effects, ended } = step;
     if (event.type === 'call') {
       this.#calls += 1;
@@ -38,7 +44,7 @@ export class RepeatsCheck implements Check {
     }
   }
 
-  #of(call: CoreCall): History {
+  #of(call: ObservedUpstreamCall): History {
     const known = this.#histories.get(call);
     if (known !== undefined) return known;
     const fresh = { sent: [], neverLeft: true, isCommitted: false, isNextFree: false };
@@ -46,21 +52,21 @@ export class RepeatsCheck implements Check {
     return fresh;
   }
 
-  #ended(attempt: Attempt, outcome: Outcome | undefined, step: Step): void {
+  #ended(attempt: ObservedCallAttempt, outcome: Outcome | undefined, step: UpstreamTransition): void {
     const history = this.#of(attempt.call);
     const isUnsent = outcome?.type === 'failed' && !outcome.error.mayHaveExecuted;
     history.neverLeft &&= isUnsent;
     history.isNextFree = (isUnsent || attempt.isProbe) && hasProspect(history, step);
   }
 
-  #sent(attempt: Attempt, step: Step): void {
+  #sent(attempt: ObservedCallAttempt, step: UpstreamTransition): void {
     const history = this.#of(attempt.call);
     const { sent } = history;
     sent.push(attempt);
     if (sent.length > 1) this.#repeated(attempt, history, step);
   }
 
-  #repeated(attempt: Attempt, history: History, step: Step): void {
+  #repeated(attempt: ObservedCallAttempt, history: History, step: UpstreamTransition): void {
     const { sent, neverLeft, isCommitted, isNextFree } = history;
     const { terms } = attempt.call;
     const say = (what: string): void => this.#violations.broken('repeats', what);
@@ -76,8 +82,10 @@ export class RepeatsCheck implements Check {
     }
     if (sent.length > 3) say(`attempt ${sent.length} of a call is sent`);
     if (attempt.number !== sent.length) say(`attempt ${sent.length} of a call counts as ${attempt.number}`);
-    if (earlier.some(({ endpoint }) => idOf(endpoint) === idOf(attempt.endpoint))) {
-      say(`a call is sent to ${idOf(attempt.endpoint)} twice`);
+    if (
+      earlier.some(({ endpoint }) => endpointInstanceId(endpoint) === endpointInstanceId(attempt.endpoint))
+    ) {
+      say(`a call is sent to ${endpointInstanceId(attempt.endpoint)} twice`);
     }
     if (isCommitted) say('a call is sent again although its response has begun');
     if (!neverLeft || isHedge) {
@@ -91,17 +99,17 @@ export class RepeatsCheck implements Check {
   }
 
   /** A free retry of an unsent attempt must go to a healthy instance, unless it is a probe. */
-  #free(attempt: Attempt, { event, before, nowMs }: Step): void {
+  #free(attempt: ObservedCallAttempt, { event, before, nowMs }: UpstreamTransition): void {
     if (event.type !== 'outcome' || event.attempt.call !== attempt.call || attempt.isProbe) return;
     const standing = before.get(attempt.endpoint);
     if (standing === undefined || (standing.state === 'closed' && nowMs >= standing.avoidUntilMs)) return;
     this.#violations.broken(
       'budget',
-      `a retry at no cost goes to ${idOf(attempt.endpoint)}, known for trouble`,
+      `a retry at no cost goes to ${endpointInstanceId(attempt.endpoint)}, known for trouble`,
     );
   }
 
-  #pays({ call }: Attempt, { event, nowMs, spent }: Step): void {
+  #pays({ call }: ObservedCallAttempt, { event, nowMs, spent }: UpstreamTransition): void {
     this.#paid += 1;
     const isAtOnce = event.type === 'outcome' && event.attempt.call === call;
     if (isAtOnce && spent < 1 - 1e-6)
@@ -116,10 +124,11 @@ export class RepeatsCheck implements Check {
   }
 }
 
-function hasProspect({ sent }: History, { before, nowMs }: Step): boolean {
+function hasProspect({ sent }: History, { before, nowMs }: UpstreamTransition): boolean {
   for (const [endpoint, { isEligible, state, avoidUntilMs }] of before) {
     if (!isEligible || state !== 'closed' || nowMs < avoidUntilMs) continue;
-    if (!sent.some((attempt) => idOf(attempt.endpoint) === idOf(endpoint))) return true;
+    if (!sent.some((attempt) => endpointInstanceId(attempt.endpoint) === endpointInstanceId(endpoint)))
+      return true;
   }
   return false;
 }

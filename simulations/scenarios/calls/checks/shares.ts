@@ -1,5 +1,10 @@
-import type { Violations } from '../rules.ts';
-import { type Check, type Endpoint, idOf, type Step } from '../watch.ts';
+import type { InvariantViolations } from '../rules.ts';
+import {
+  endpointInstanceId,
+  type ObservedUpstreamEndpoint,
+  type UpstreamInvariantCheck,
+  type UpstreamTransition,
+} from '../watch.ts';
 
 /** The minimum number of attempts for a share to be significant. */
 const sharedMin = 60;
@@ -9,20 +14,20 @@ const shareMax = 0.1;
 const strayMax = 3;
 
 /** Rule `attraction`: limits the traffic to an instance that fails fast, until it is ejected. */
-export class FastFailureTrafficCheck implements Check {
-  readonly #violations: Violations;
+export class FastFailureTrafficCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
   readonly #failing: string;
   #isKnown = false;
   #isOver = false;
   #sent = 0;
   #attracted = 0;
 
-  constructor(violations: Violations, failing: string) {
+  constructor(violations: InvariantViolations, failing: string) {
     this.#violations = violations;
     this.#failing = failing;
   }
 
-  stepped({ effects, ended }: Step): void {
+  stepped({ effects, ended }: UpstreamTransition): void {
     if (this.#isOver) return;
     for (const effect of effects) {
       if (effect.type === 'report' && effect.report.type === 'ejected') this.end();
@@ -30,7 +35,7 @@ export class FastFailureTrafficCheck implements Check {
     }
     for (const { attempt, outcome } of ended) {
       const isGood = outcome?.type === 'answered' && outcome.verdict === 'ok';
-      if (!isGood && outcome !== undefined && idOf(attempt.endpoint) === this.#failing)
+      if (!isGood && outcome !== undefined && endpointInstanceId(attempt.endpoint) === this.#failing)
         this.#isKnown = true;
     }
   }
@@ -43,36 +48,38 @@ export class FastFailureTrafficCheck implements Check {
     this.#violations.broken('attraction', `${this.#failing}, known to fail fast, attracts ${share}`);
   }
 
-  #count(endpoint: Endpoint): void {
+  #count(endpoint: ObservedUpstreamEndpoint): void {
     this.#sent += 1;
-    if (idOf(endpoint) === this.#failing) this.#attracted += 1;
+    if (endpointInstanceId(endpoint) === this.#failing) this.#attracted += 1;
   }
 }
 
 /** Rule `poison`, for runs whose only fault is requests that fail everywhere. */
-export class PoisonRequestCheck implements Check {
-  readonly #violations: Violations;
+export class PoisonRequestCheck implements UpstreamInvariantCheck {
+  readonly #violations: InvariantViolations;
 
-  constructor(violations: Violations) {
+  constructor(violations: InvariantViolations) {
     this.#violations = violations;
   }
 
-  stepped({ effects, before }: Step): void {
+  stepped({ effects, before }: UpstreamTransition): void {
     for (const effect of effects) {
       if (effect.type !== 'report' || effect.report.type !== 'ejected') continue;
       const { instance, why } = effect.report;
       // A probe that meets a poisoned request causes no new ejection.
-      const isNew = [...before].some(([each, { state }]) => idOf(each) === instance && state === 'closed');
+      const isNew = [...before].some(
+        ([each, { state }]) => endpointInstanceId(each) === instance && state === 'closed',
+      );
       if (isNew) this.#violations.broken('poison', `${instance} is ejected: ${why}`);
     }
   }
 }
 
 /** Rule `starvation`: every instance gets a call after all faults are healed. */
-export class StarvationCheck implements Check {
-  readonly #served = new Set<Endpoint>();
+export class StarvationCheck implements UpstreamInvariantCheck {
+  readonly #served = new Set<ObservedUpstreamEndpoint>();
 
-  stepped({ effects }: Step): void {
+  stepped({ effects }: UpstreamTransition): void {
     for (const effect of effects) if (effect.type === 'send') this.#served.add(effect.attempt.endpoint);
   }
 
@@ -82,7 +89,7 @@ export class StarvationCheck implements Check {
   }
 
   /** Returns the endpoints that have had no call since then. */
-  starving(endpoints: readonly Endpoint[]): readonly Endpoint[] {
+  starving(endpoints: readonly ObservedUpstreamEndpoint[]): readonly ObservedUpstreamEndpoint[] {
     return endpoints.filter((endpoint) => !this.#served.has(endpoint));
   }
 }

@@ -9,7 +9,7 @@ import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../../network/calls/index.ts';
 import { type Api, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
-import { createUrlReader } from '../url.ts';
+import { createUrlParameterParser } from '../url.ts';
 import { type AnyUser, operationHeader, userHeader } from '../wire.ts';
 import { clientMethodsOf, fromFetchResponse, type OutgoingRequest, type ReceivedResponse } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
@@ -121,7 +121,7 @@ async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Prom
  * parameter.
  */
 const urlCheck: InputEncodingCheck['urlCheck'] = (schema, isPartial) => {
-  const read = createUrlReader(schema, isPartial);
+  const read = createUrlParameterParser(schema, isPartial);
   return (fields, texts) =>
     read(texts).every((each) => firstDifferingField(fields, each, false) === undefined);
 };

@@ -1,4 +1,4 @@
 import { newPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { idempotencyAcceptance } from './testing/acceptance.ts';
+import { defineIdempotencyTests } from './testing/acceptance.ts';
 
-idempotencyAcceptance(newPostgres);
+defineIdempotencyTests(newPostgres);

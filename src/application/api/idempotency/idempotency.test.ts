@@ -1,4 +1,4 @@
 import { newSqlite } from '../../../storage/database/testing/index.ts';
-import { idempotencyAcceptance } from './testing/acceptance.ts';
+import { defineIdempotencyTests } from './testing/acceptance.ts';
 
-idempotencyAcceptance(newSqlite);
+defineIdempotencyTests(newSqlite);

@@ -5,7 +5,11 @@ import type { OpenApiComponent, SchemaDirection } from './components.ts';
 import type { JsonSchema } from './json-schema.ts';
 
 /** Adds one of an operation's schemas to the document. `part` says which one, such as `input`. */
-export type DescribeSchema = (schema: Schema, side: SchemaDirection, part: string) => OpenApiComponent;
+export type OpenApiSchemaRegistrar = (
+  schema: Schema,
+  side: SchemaDirection,
+  part: string,
+) => OpenApiComponent;
 
 export const stringSchema = { type: 'string' };
 

@@ -1,7 +1,7 @@
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
 import { OpenApiComponents } from './components.ts';
-import { type DescribeSchema, errorSchema } from './fragments.ts';
+import { errorSchema, type OpenApiSchemaRegistrar } from './fragments.ts';
 import { describeOpenApiRequest } from './request.ts';
 import { describeErrorResponses, describeSuccessResponses } from './responses.ts';
 
@@ -64,7 +64,7 @@ export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Rec
         );
       }
 
-      const describe: DescribeSchema = (schema, side, part) =>
+      const describe: OpenApiSchemaRegistrar = (schema, side, part) =>
         components.add(`${id}.${part}`, schema, side);
       const { summary } = binding.operation;
       const operation = {

@@ -1,11 +1,16 @@
 import type { Schema } from '../../../foundation/schema/index.ts';
 import type { Binding, FileLimits } from '../contract.ts';
 import { limits } from '../limits.ts';
-import { type DescribeSchema, describeFileBody, describeParameters, stringSchema } from './fragments.ts';
+import {
+  describeFileBody,
+  describeParameters,
+  type OpenApiSchemaRegistrar,
+  stringSchema,
+} from './fragments.ts';
 import { describeOpenApiInput } from './input.ts';
 
 /** The `parameters` and the `requestBody` of an operation in OpenAPI. */
-export function describeOpenApiRequest(binding: Binding, describe: DescribeSchema): object {
+export function describeOpenApiRequest(binding: Binding, describe: OpenApiSchemaRegistrar): object {
   const { input, headers, cookies, upload, rawBody, idempotencyKey, cursor } = binding.operation;
   const described = input ? describeOpenApiInput(binding, describe(input, 'input', 'input')) : {};
 

@@ -9,9 +9,9 @@ import {
 } from '../contract.ts';
 import { statusAndCodeOf } from '../errors.ts';
 import {
-  type DescribeSchema,
   describeFileBody,
   describeParameters,
+  type OpenApiSchemaRegistrar,
   objectSchema,
   stringSchema,
 } from './fragments.ts';
@@ -21,7 +21,7 @@ const anyError = { $ref: '#/components/schemas/Error' };
 const json = (schema: object): { content: object } => ({ content: { 'application/json': { schema } } });
 
 /** The successes and redirects of an operation in OpenAPI, by status. */
-export function describeSuccessResponses(operation: Operation, describe: DescribeSchema): object {
+export function describeSuccessResponses(operation: Operation, describe: OpenApiSchemaRegistrar): object {
   const { output, responseHeaders } = operation;
   const declaredHeaders = responseHeaders
     ? describeParameters(describe(responseHeaders, 'input', 'responseHeaders'))
@@ -42,7 +42,7 @@ export function describeSuccessResponses(operation: Operation, describe: Describ
   return Object.fromEntries(responses);
 }
 
-function successBodyOf(operation: Operation, describe: DescribeSchema): object | undefined {
+function successBodyOf(operation: Operation, describe: OpenApiSchemaRegistrar): object | undefined {
   const { output, stream, cursor, download } = operation;
 
   if (stream) {
@@ -70,7 +70,7 @@ function successBodyOf(operation: Operation, describe: DescribeSchema): object |
 export function describeErrorResponses(
   api: Api,
   { operation, auth }: Binding,
-  describe: DescribeSchema,
+  describe: OpenApiSchemaRegistrar,
   ownError: object | undefined,
 ): object {
   const { errors = {}, input, headers, cookies, invalidStatus = api.invalidStatus ?? 400 } = operation;
@@ -104,7 +104,7 @@ export function describeErrorResponses(
 }
 
 /** The schema of the default error body for one declared failure. */
-function failureBodyOf(operation: Operation, reason: string, describe: DescribeSchema): object {
+function failureBodyOf(operation: Operation, reason: string, describe: OpenApiSchemaRegistrar): object {
   const members: Record<string, object> = {
     code: stringSchema,
     message: stringSchema,

@@ -12,13 +12,15 @@ export const errorResponse = (status: number, error: ErrorEnvelope['error']): En
 });
 
 /** An `ApiError`, or the error of a saga that was aborted by one. */
-export const hasReason = (error: unknown): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> =>
+export const isDeclaredApiFailure = (
+  error: unknown,
+): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> =>
   error instanceof HoldfastError && typeof (error as ApiError).reason === 'string';
 
 /** Returns the response for a failure that the operation declares, and throws any other. */
 export async function declaredFailureResponse(binding: Binding, error: unknown): Promise<EndpointResponse> {
   const { name, operation } = binding;
-  if (hasReason(error) && Object.hasOwn(operation.errors ?? {}, error.reason)) {
+  if (isDeclaredApiFailure(error) && Object.hasOwn(operation.errors ?? {}, error.reason)) {
     const { message, reason } = error;
     const schema = failureDataSchemaOf(operation, reason);
 

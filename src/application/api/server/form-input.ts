@@ -2,25 +2,25 @@ import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import { arraySchemaOf, jsonSchemaOf, schemaFieldsOf } from '../openapi/json-schema.ts';
-import { createUrlReader, jsonInputParameter } from '../url.ts';
+import { createUrlParameterParser, jsonInputParameter } from '../url.ts';
 import type { FormBody } from './form.ts';
 import { HtmlFormFields } from './html-form-fields.ts';
-import { QueryNotationHandler } from './query-notations.ts';
+import { QueryFieldSyntaxHandler } from './query-notations.ts';
 import type { SpooledFile } from './spool.ts';
 
 /** Turns the fields and files of a form into the values that the input's schema describes. */
 export class FormInputConverter {
-  readonly #notations: QueryNotationHandler;
+  readonly #notations: QueryFieldSyntaxHandler;
   readonly #fields: HtmlFormFields;
-  readonly #read: ReturnType<typeof createUrlReader>;
+  readonly #read: ReturnType<typeof createUrlParameterParser>;
   readonly #lists: ReadonlySet<string>;
 
   constructor(binding: Binding, schema: NonNullable<Binding['operation']['input']>) {
     const root = jsonSchemaOf(schema, 'input') ?? {};
     const lists = [...schemaFieldsOf(root, root)].filter(([, field]) => arraySchemaOf(field.schema, root));
-    this.#notations = new QueryNotationHandler(binding);
+    this.#notations = new QueryFieldSyntaxHandler(binding);
     this.#fields = new HtmlFormFields(schema);
-    this.#read = createUrlReader(schema, false);
+    this.#read = createUrlParameterParser(schema, false);
     this.#lists = new Set(lists.map(([name]) => name));
   }
 

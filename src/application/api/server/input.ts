@@ -13,12 +13,12 @@ import {
   schemaAlternativesOf,
   schemaFieldsOf,
 } from '../openapi/json-schema.ts';
-import { createUrlReader, jsonInputParameter, urlTextOf } from '../url.ts';
+import { createUrlParameterParser, jsonInputParameter, urlTextOf } from '../url.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { FormBody } from './form.ts';
 import { FormInputConverter } from './form-input.ts';
 import { HtmlFormFields } from './html-form-fields.ts';
-import { QueryNotationHandler } from './query-notations.ts';
+import { QueryFieldSyntaxHandler } from './query-notations.ts';
 
 type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
 
@@ -102,7 +102,7 @@ function validatingReader(
     };
   }
 
-  const notations = new QueryNotationHandler(binding);
+  const notations = new QueryFieldSyntaxHandler(binding);
   // Blank fields are dropped only for GET. For a DELETE, dropping a blank filter could delete everything.
   const fields = method === 'GET' ? new HtmlFormFields(schema) : undefined;
   return async ({ params, query: given, body }, { headers }) => {
@@ -127,7 +127,7 @@ function partReader(schema: Schema, ignoresCase: boolean) {
   const root = jsonSchemaOf(schema, 'input');
   const names =
     root && schemaAlternativesOf(root, root).flatMap(({ properties = {} }) => Object.keys(properties));
-  const read = createUrlReader(schema, false);
+  const read = createUrlParameterParser(schema, false);
   return (texts: Texts) => {
     const entries = (names ?? Object.keys(texts)).map((name) => {
       const key = ignoresCase ? name.toLowerCase() : name;
@@ -146,7 +146,7 @@ function inputReader(binding: Binding): InputReader {
   if (operation.input === undefined) return () => [undefined];
   if (hasBody && params.length === 0) return ({ body }) => [body];
 
-  const read = createUrlReader(operation.input, hasBody);
+  const read = createUrlParameterParser(operation.input, hasBody);
   const segmentsOf = segmentReader(operation.input, params);
 
   return (request) => {

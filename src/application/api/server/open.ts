@@ -11,7 +11,7 @@ import { maskUpstreamError } from './foreign-errors.ts';
 import { operationListEndpoint } from './listing.ts';
 import { InstanceNotifier } from './notifications.ts';
 import { type AnyHandler, type OperationDependencies, operationEndpointOf } from './operation.ts';
-import { openUserIdentifier } from './users.ts';
+import { openRequestAuthenticator } from './users.ts';
 
 /** The options of `implement`, with their type parameters erased. */
 export interface UntypedImplementation
@@ -72,14 +72,14 @@ export async function openService(
 
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
     const own = options.authenticate && authenticator(options, scope);
-    const users = hasAuth ? owned(await openUserIdentifier(name, context, own)) : undefined;
+    const users = hasAuth ? owned(await openRequestAuthenticator(name, context, own)) : undefined;
 
     const keys = hasIdempotencyKeys(api) ? await import('../idempotency/idempotency.ts') : undefined;
     const store = keys && owned(await keys.IdempotencyStore.open(name, context, idempotencyRetentionMs));
 
     const needsTransfers = bindings.some(({ operation }) => needsHttpTransport(operation));
     const files = needsTransfers ? await import('./transfers.ts') : undefined;
-    const transfers = files && owned(new files.TransferRunner(context));
+    const transfers = files && owned(new files.StreamOrFileHandlerRunner(context));
 
     const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
     const endpoints = bindings

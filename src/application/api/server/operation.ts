@@ -18,9 +18,9 @@ import { declaredFailureResponse, errorResponse, validatedOutput } from './failu
 import type { FormBody } from './form.ts';
 import { createRequestReader, type ValidatedRequest } from './input.ts';
 import type { InstanceNotifier } from './notifications.ts';
-import type { TransferResult, TransferRunner } from './transfers.ts';
+import type { StreamOrFileHandlerResult, StreamOrFileHandlerRunner } from './transfers.ts';
 import { UnstorableValueMapper } from './unstorable-values.ts';
-import { refuseCrossSiteRequest, type UserIdentifier, unauthenticatedResponse } from './users.ts';
+import { type RequestAuthenticator, refuseCrossSiteRequest, unauthenticatedResponse } from './users.ts';
 
 export type AnyHandler = (input: unknown, context: object) => unknown;
 export type AnyMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
@@ -34,10 +34,10 @@ export interface OperationDependencies {
   readonly scope: object;
   /** The clients from `uses`. Each takes precedence over a context member of the same name. */
   readonly clients: object;
-  readonly users: UserIdentifier | undefined;
+  readonly users: RequestAuthenticator | undefined;
   readonly store: IdempotencyStore | undefined;
   readonly notifier: InstanceNotifier;
-  readonly transfers: TransferRunner | undefined;
+  readonly transfers: StreamOrFileHandlerRunner | undefined;
   readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
   readonly middleware?: readonly AnyMiddleware[] | undefined;
   readonly idempotencyScope?: ((context: object) => unknown) | undefined;
@@ -263,7 +263,7 @@ class ServedOperation {
     const invoke = (own?: object) =>
       this.#handler(admitted.input, own ? Object.assign(context, own, this.#parts.clients) : context);
 
-    const result: TransferResult = needsHttpTransport(operation)
+    const result: StreamOrFileHandlerResult = needsHttpTransport(operation)
       ? await must(this.#parts.transfers, 'transfers').run(this.#binding, admitted.raw, response, invoke)
       : { value: await invoke() };
 

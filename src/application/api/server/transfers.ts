@@ -7,19 +7,19 @@ import { limits } from '../limits.ts';
 import { bodyTooLargeError, httpError, withByteLimit } from './bodies.ts';
 import { type Download, downloadResponseOf } from './download.ts';
 import type { ResponseBuilder } from './exchange.ts';
-import { onMarkedAsFeed } from './feeds.ts';
+import { onStreamMarkedAsFeed } from './feeds.ts';
 import { type FormBody, readForm } from './form.ts';
 import { requestedRange } from './range.ts';
 import { FormFileSpool } from './spool.ts';
 import { streamHeaders, writeOperationStream } from './stream-writer.ts';
 import { openUpload } from './upload.ts';
 
-export interface TransferResult extends Partial<EndpointResponse> {
+export interface StreamOrFileHandlerResult extends Partial<EndpointResponse> {
   readonly value?: unknown;
 }
 
 /** Runs the handlers whose request or response is not one JSON value. */
-export class TransferRunner {
+export class StreamOrFileHandlerRunner {
   readonly #context: ServiceContext;
   /** The streams that a drain ends at once: those that can be resumed, and feeds. */
   readonly #streams = new Set<AbortController>();
@@ -68,14 +68,14 @@ export class TransferRunner {
     raw: EndpointRequest,
     response: ResponseBuilder,
     invoke: (own: object) => unknown,
-  ): Promise<TransferResult> {
+  ): Promise<StreamOrFileHandlerResult> {
     const { stream, cursor, upload, download, output } = binding.operation;
     const http = must(raw.http, 'HTTP for a stream or a file');
 
     const ending = new AbortController();
     const { signal } = ending;
     if (cursor) this.#endAtDrain(ending);
-    else if (stream) onMarkedAsFeed(signal, () => this.#endAtDrain(ending));
+    else if (stream) onStreamMarkedAsFeed(signal, () => this.#endAtDrain(ending));
     http.onClose(() => {
       this.#streams.delete(ending);
       ending.abort();

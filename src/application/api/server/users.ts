@@ -12,7 +12,7 @@ import { type AnyUser, type User, userHeader } from '../wire.ts';
 import type { OperationRequest } from './exchange.ts';
 import { errorResponse } from './failures.ts';
 
-export interface UserIdentifier {
+export interface RequestAuthenticator {
   /** Whether the service has its own `authenticate`. */
   readonly isOwn: boolean;
   /** Returns undefined for an anonymous request, and rejects with `unauthenticated` for a forged one. */
@@ -20,17 +20,17 @@ export interface UserIdentifier {
   close(): void;
 }
 
-export type Authenticate = (request: OperationRequest, binding: Binding) => unknown;
+export type AuthenticateCallback = (request: OperationRequest, binding: Binding) => unknown;
 
 /**
  * Identifies the user of a request. A service with the cluster key may name the user in a header. Otherwise
  * the service's `authenticate` decides or, if it has none, the identity that the gateway has signed.
  */
-export async function openUserIdentifier(
+export async function openRequestAuthenticator(
   service: string,
   context: ServiceContext,
-  authenticate: Authenticate | undefined,
-): Promise<UserIdentifier> {
+  authenticate: AuthenticateCallback | undefined,
+): Promise<RequestAuthenticator> {
   const { clusterKey } = context.env;
   const hasKey = keyCheck(clusterKey);
   const checkCaller = callerCheck(context.allowed?.users, 'allow.users, who may pass on a user');
@@ -58,7 +58,7 @@ const isUser = (value: unknown): value is AnyUser => {
   return typeof id === 'string' || Number.isFinite(id);
 };
 
-function ownUsers(authenticate: Authenticate): UserIdentifier {
+function ownUsers(authenticate: AuthenticateCallback): RequestAuthenticator {
   return {
     isOwn: true,
     async identify(request, binding) {
@@ -70,7 +70,7 @@ function ownUsers(authenticate: Authenticate): UserIdentifier {
   };
 }
 
-async function gatewayUsers(service: string, context: ServiceContext): Promise<UserIdentifier> {
+async function gatewayUsers(service: string, context: ServiceContext): Promise<RequestAuthenticator> {
   const { Credentials, Gateways } = await import('../../../network/identity/index.ts');
   const gateways = new Gateways(context);
   const credentials = new Credentials({ service, gateways, clock: context.host.clock });
@@ -100,7 +100,7 @@ const schemesOf = ({ credentials = [] }: Api): string[] =>
 const isBasic = (scheme: string | undefined): boolean => /^basic\b/i.test(scheme ?? '');
 
 /** The response to an anonymous request for an operation that needs a user. */
-export function unauthenticatedResponse(api: Api, { isOwn }: UserIdentifier): EndpointResponse {
+export function unauthenticatedResponse(api: Api, { isOwn }: RequestAuthenticator): EndpointResponse {
   const message = isOwn
     ? 'The credentials are missing or not valid: sign in.'
     : 'Sign in, and send the token through the gateway.';
@@ -121,7 +121,7 @@ export function refuseCrossSiteRequest(
   api: Api,
   operation: Operation,
   { method, headers }: OperationRequest,
-  users: UserIdentifier | undefined,
+  users: RequestAuthenticator | undefined,
 ): void {
   const isFromBrowser = headers.origin !== undefined || headers['sec-fetch-site'] !== undefined;
   if (!isFromBrowser) return;

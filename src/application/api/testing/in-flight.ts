@@ -16,7 +16,7 @@ export const PaidEvent = defineEvent(
 );
 
 /** With `isBroken`, the service's refund, its commit and its handler of the first event all fail. */
-export function inFlightShop(isBroken: boolean) {
+export function shopWithUnfinishedWork(isBroken: boolean) {
   const note =
     (text: string, mayFail = false) =>
     async ({ tx, input = '' }) => {

@@ -2,15 +2,15 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sql } from '../../../storage/database/index.ts';
 import { askPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { NotedEvent, startTransactionSourcesService, transactionSources } from './testing/ways.ts';
+import { startTransactionalHandlers, TestNoteEvent, transactionalHandlerKinds } from './testing/ways.ts';
 
-let service: Awaited<ReturnType<typeof startTransactionSourcesService>>;
+let service: Awaited<ReturnType<typeof startTransactionalHandlers>>;
 let other: pg.Client;
 let handler: (send, tx) => Promise<unknown>;
 let lastId = 0;
 
 beforeAll(async () => {
-  service = await startTransactionSourcesService(['CREATE TABLE rows (n INTEGER)'], (_, tx) =>
+  service = await startTransactionalHandlers(['CREATE TABLE rows (n INTEGER)'], (_, tx) =>
     handler(async (text) => (await sql.raw(text).execute(tx)).rows, tx),
   );
   other = new pg.Client(service.url);
@@ -22,7 +22,7 @@ afterAll(async () => {
   await service.stop();
 });
 
-describe.each(transactionSources)('%s', (way) => {
+describe.each(transactionalHandlerKinds)('%s', (way) => {
   // A savepoint must not come before the lock of an exclusive transaction, which its rollback would release.
   const openings = way === 'exclusive' ? ['SHOW role'] : ['SHOW role', 'SAVEPOINT part'];
 
@@ -86,17 +86,18 @@ it.each([
 ])('keeps exactly the event that was published before %j', async (steps) => {
   const id = ++lastId;
   handler = async (send, tx) => {
-    await tx.publish(NotedEvent, id);
+    await tx.publish(TestNoteEvent, id);
     for (const step of steps)
-      await (step === 'publish' ? tx.publish(NotedEvent, id) : send(step).catch(() => {}));
+      await (step === 'publish' ? tx.publish(TestNoteEvent, id) : send(step).catch(() => {}));
   };
 
   expect(await service.run('keyed', [id])).toEqual([]);
   const events = await other.query('SELECT name FROM holdfast_events WHERE payload = $1', [id]);
-  expect(events.rows).toEqual([{ name: NotedEvent.name }]);
+  expect(events.rows).toEqual([{ name: TestNoteEvent.name }]);
 });
 
 it('works on connections whose search path a handler has changed for the session', async () => {
   handler = (send) => send('SET search_path = nowhere');
-  for (const way of transactionSources) expect(await service.run(way, [++lastId, ++lastId])).toEqual([]);
+  for (const way of transactionalHandlerKinds)
+    expect(await service.run(way, [++lastId, ++lastId])).toEqual([]);
 });

@@ -4,8 +4,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { sql } from '../../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { generateSqlProgram, runSqlProgram, schemaSqlForRole, tablesSql } from './testing/programs.ts';
-import { NotedEvent, startTransactionSourcesService, transactionSources } from './testing/ways.ts';
+import {
+  generateSqlProgram,
+  runSqlProgram,
+  schemaSqlForRole,
+  tableSnapshotSql,
+} from './testing/programs.ts';
+import { startTransactionalHandlers, TestNoteEvent, transactionalHandlerKinds } from './testing/ways.ts';
 
 const seed = Number(process.env.HOLDFAST_SEED ?? 1);
 const role = `holdfast_test_${randomBytes(6).toString('hex')}`;
@@ -35,20 +40,20 @@ async function runPlainly(url) {
   await client.end();
 
   const events = await askPostgres('SELECT count(*) FROM events', url);
-  return { failed, events, tables: await askPostgres(tablesSql, url) };
+  return { failed, events, tables: await askPostgres(tableSnapshotSql, url) };
 }
 
 let expected = {};
-let service: Awaited<ReturnType<typeof startTransactionSourcesService>>;
+let service: Awaited<ReturnType<typeof startTransactionalHandlers>>;
 
 beforeAll(async () => {
   await askPostgres(`CREATE ROLE ${role}`);
   const plain = await newPostgres();
   expected = await runPlainly(plain.place.url).finally(plain.remove);
 
-  service = await startTransactionSourcesService(schemaSqlForRole(role), (id, tx) =>
+  service = await startTransactionalHandlers(schemaSqlForRole(role), (id, tx) =>
     runSqlProgram(programs[id], (text) =>
-      text === 'publish' ? tx.publish(NotedEvent, id) : sql.raw(text).execute(tx),
+      text === 'publish' ? tx.publish(TestNoteEvent, id) : sql.raw(text).execute(tx),
     ),
   );
 });
@@ -63,7 +68,7 @@ it('the generated handlers both commit and fail', () => {
   expect(expected.failed.length).toBeLessThan(ids.length / 2);
 });
 
-it.each(transactionSources)(
+it.each(transactionalHandlerKinds)(
   `%s gives the tables and outcomes of plain pg (HOLDFAST_SEED=${seed})`,
   async (way) => {
     const noted = "holdfast_events WHERE name = 'app.noted'";
@@ -75,7 +80,7 @@ it.each(transactionSources)(
     const failed = await service.run(way, ids);
 
     const events = await askPostgres(`SELECT count(*) FROM ${noted}`, service.url);
-    expect({ failed, events, tables: await askPostgres(tablesSql, service.url) }).toEqual(expected);
+    expect({ failed, events, tables: await askPostgres(tableSnapshotSql, service.url) }).toEqual(expected);
   },
   60_000,
 );

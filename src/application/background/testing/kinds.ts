@@ -6,7 +6,7 @@ import { defineEvent } from '../../events/index.ts';
 import { defineJob } from '../../jobs/index.ts';
 import { defineSaga } from '../../transactions/index.ts';
 
-export const WorkJob = defineJob('work', z.int());
+export const BackgroundTestJob = defineJob('work', z.int());
 export const SoldEvent = defineEvent('shop.sold', z.int());
 const Shop = defineApi('shop', { begin: { output: z.string() } });
 
@@ -19,12 +19,12 @@ export async function startBackgroundWorkService(work, { database, mistake, pool
   const service = implement(Shop, {
     database: { migrations: [], poolSize },
     publishes: [SoldEvent],
-    jobs: { work: { on: WorkJob, effect: () => work('job') } },
+    jobs: { work: { on: BackgroundTestJob, effect: () => work('job') } },
     consumers: { work: { on: SoldEvent, effect: () => work('consumer'), ...mistake } },
     sagas: { saga },
     handlers: {
       async begin(_, { database, sagas }) {
-        await database.enqueue(WorkJob, 1);
+        await database.enqueue(BackgroundTestJob, 1);
         await database.transaction().execute((tx) => tx.publish(SoldEvent, 1));
         return sagas.saga.start({});
       },

@@ -1,14 +1,14 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import type { ConsumerPlan } from '../options.ts';
+import type { ResolvedConsumerConfig } from '../options.ts';
 import { eventTables, inEventTransaction, nextVersionSql } from '../schema.ts';
 import type { ConsumerStatus, StoredEvent } from '../wire.ts';
 import { PartitionStore } from './store.ts';
 
 export async function consumerStatus(
   service: string,
-  { name: consumer, source }: ConsumerPlan,
+  { name: consumer, source }: ResolvedConsumerConfig,
   { database }: ServiceContext,
 ): Promise<ConsumerStatus> {
   const tables = eventTables(database);

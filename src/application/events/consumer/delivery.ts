@@ -3,13 +3,13 @@ import { describeProblems, validateJson } from '../../../foundation/schema/index
 import { sharesTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import type { ConsumerPlan } from '../options.ts';
-import { eventTables, inEventTransaction, type Tables } from '../schema.ts';
+import type { ResolvedConsumerConfig } from '../options.ts';
+import { type EventTableSchema, eventTables, inEventTransaction } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { StaleCursorError } from './store.ts';
 
 /** Records that the first `count` events have been handled. */
-export type RecordHandledEvents = (tx: Kysely<Tables>, count: number) => Promise<void>;
+export type RecordHandledEvents = (tx: Kysely<EventTableSchema>, count: number) => Promise<void>;
 
 /** The first `count` events are committed. `failure`, if set, is the error of the next event. */
 export interface DeliveryResult {
@@ -21,10 +21,10 @@ export interface DeliveryResult {
 export class EventBatchDeliverer {
   /** The maximum number of events that one call of `deliver` may handle. */
   readonly batchLengthMax: number;
-  readonly #plan: ConsumerPlan;
+  readonly #plan: ResolvedConsumerConfig;
   readonly #scope: ServiceContext;
 
-  constructor(plan: ConsumerPlan, scope: ServiceContext) {
+  constructor(plan: ResolvedConsumerConfig, scope: ServiceContext) {
     this.#plan = plan;
     this.#scope = scope;
 

@@ -3,13 +3,13 @@ import { HoldfastError, hash32, ignore } from '../../../foundation/std/index.ts'
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { Drainable } from '../../background/index.ts';
 import { limits } from '../limits.ts';
-import type { ConsumerPlan } from '../options.ts';
+import type { ResolvedConsumerConfig } from '../options.ts';
 import { type RepeatedTask, startRepeatedTask } from '../repeat.ts';
-import { eventTables, type Tables } from '../schema.ts';
+import { type EventTableSchema, eventTables } from '../schema.ts';
 import { checkConsumerRenames } from './renames.ts';
-import { PartitionWorker, type PartitionWorkerParts } from './worker.ts';
+import { PartitionWorker, type PartitionWorkerDependencies } from './worker.ts';
 
-type Membership = Pick<Tables['holdfast_event_members'], 'consumer' | 'member'>;
+type Membership = Pick<EventTableSchema['holdfast_event_members'], 'consumer' | 'member'>;
 
 /**
  * Shares the partitions of a service's consumers among its instances. Each instance renews a membership row,
@@ -17,22 +17,25 @@ type Membership = Pick<Tables['holdfast_event_members'], 'consumer' | 'member'>;
  * the assignment.
  */
 export class ConsumerGroup implements Drainable {
-  readonly #plans: readonly ConsumerPlan[];
-  readonly #parts: PartitionWorkerParts;
-  readonly #tables: Kysely<Tables>;
+  readonly #plans: readonly ResolvedConsumerConfig[];
+  readonly #parts: PartitionWorkerDependencies;
+  readonly #tables: Kysely<EventTableSchema>;
   readonly #member: string;
   readonly #workers = new Map<string, PartitionWorker | 'next round'>();
   readonly #stopping = new Set<Promise<void>>();
   readonly #heartbeat: RepeatedTask;
   #isDraining = false;
 
-  static async join(plans: readonly ConsumerPlan[], parts: PartitionWorkerParts): Promise<ConsumerGroup> {
+  static async join(
+    plans: readonly ResolvedConsumerConfig[],
+    parts: PartitionWorkerDependencies,
+  ): Promise<ConsumerGroup> {
     await checkConsumerRenames(plans, parts);
     for (const plan of plans) await createCursors(plan, parts);
     return new ConsumerGroup(plans, parts);
   }
 
-  private constructor(plans: readonly ConsumerPlan[], parts: PartitionWorkerParts) {
+  private constructor(plans: readonly ResolvedConsumerConfig[], parts: PartitionWorkerDependencies) {
     const { database, env, host, log } = parts.scope;
     this.#plans = plans;
     this.#parts = parts;
@@ -75,7 +78,7 @@ export class ConsumerGroup implements Drainable {
     }
   }
 
-  #assign(plan: ConsumerPlan, part: number, members: readonly string[]): void {
+  #assign(plan: ResolvedConsumerConfig, part: number, members: readonly string[]): void {
     const id = `${plan.name} ${part}`;
     const owner = members[(hash32(plan.name) + part) % members.length];
     const worker = this.#workers.get(id);
@@ -126,7 +129,10 @@ export class ConsumerGroup implements Drainable {
   }
 }
 
-async function createCursors(plan: ConsumerPlan, { service, scope }: PartitionWorkerParts): Promise<void> {
+async function createCursors(
+  plan: ResolvedConsumerConfig,
+  { service, scope }: PartitionWorkerDependencies,
+): Promise<void> {
   const { name: consumer, partitions: parts, source } = plan;
   const tables = eventTables(scope.database);
   const stored = await tables

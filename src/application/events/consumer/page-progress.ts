@@ -1,5 +1,5 @@
 import type { Kysely } from 'kysely';
-import type { Tables } from '../schema.ts';
+import type { EventTableSchema } from '../schema.ts';
 import type { EventPage, StoredEvent } from '../wire.ts';
 import type { CursorRow, PartitionCursor, PartitionStore } from './store.ts';
 
@@ -58,11 +58,11 @@ export class PageCursorAdvancer {
   }
 
   /** Moves the cursor to just before `next`, or to the end of the page. */
-  saveBefore(tx: Kysely<Tables>, next: StoredEvent | undefined): Promise<void> {
+  saveBefore(tx: Kysely<EventTableSchema>, next: StoredEvent | undefined): Promise<void> {
     return this.saveThrough(tx, next === undefined ? this.#lastPosition : next.position - 1);
   }
 
-  async saveThrough(tx: Kysely<Tables>, position: number): Promise<void> {
+  async saveThrough(tx: Kysely<EventTableSchema>, position: number): Promise<void> {
     const passed = this.#remaining.filter((event) => event.position <= position);
     const blocked = passed.filter(({ key }) => this.#blockedKeys.has(key));
 

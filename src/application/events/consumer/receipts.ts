@@ -7,7 +7,7 @@ import type { Kysely } from 'kysely';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { type EventPartition, eventTables, type Tables } from '../schema.ts';
+import { type EventPartition, type EventTableSchema, eventTables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 
 function spanOf(events: readonly StoredEvent[]): { oldest: number; newest: number } {
@@ -16,20 +16,20 @@ function spanOf(events: readonly StoredEvent[]): { oldest: number; newest: numbe
 }
 
 export async function addEventReceipt(
-  tx: Kysely<Tables>,
+  tx: Kysely<EventTableSchema>,
   partition: EventPartition,
   events: readonly StoredEvent[],
 ): Promise<void> {
   if (events.length === 0) return;
   const ids = events.map(({ id }) => id).join(' ');
-  await bookkeeping<Tables>(tx, 'deferred')
+  await bookkeeping<EventTableSchema>(tx, 'deferred')
     .insertInto('holdfast_event_receipts')
     .values({ ...partition, ...spanOf(events), ids })
     .execute();
 }
 
 export async function excludeReceivedEvents(
-  tables: Kysely<Tables>,
+  tables: Kysely<EventTableSchema>,
   partition: EventPartition,
   events: readonly StoredEvent[],
 ): Promise<readonly StoredEvent[]> {

@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { ConsumerPlan } from '../options.ts';
+import type { ResolvedConsumerConfig } from '../options.ts';
 import { eventTables } from '../schema.ts';
-import type { PartitionWorkerParts } from './worker.ts';
+import type { PartitionWorkerDependencies } from './worker.ts';
 
 /**
  * Warns if a new consumer looks like a renamed stored one, because it will handle all retained events again.
@@ -9,8 +9,8 @@ import type { PartitionWorkerParts } from './worker.ts';
  * under its current name.
  */
 export async function checkConsumerRenames(
-  plans: readonly ConsumerPlan[],
-  { service, scope }: PartitionWorkerParts,
+  plans: readonly ResolvedConsumerConfig[],
+  { service, scope }: PartitionWorkerDependencies,
 ): Promise<void> {
   const stored = await eventTables(scope.database)
     .selectFrom('holdfast_event_cursors')

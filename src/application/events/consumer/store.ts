@@ -3,15 +3,15 @@ import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import {
   type EventPartition,
+  type EventTableSchema,
   eventTables,
   inEventTransaction,
   nextVersionSql,
-  type Tables,
 } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { addEventReceipt, excludeReceivedEvents } from './receipts.ts';
 
-export type CursorRow = Tables['holdfast_event_cursors'];
+export type CursorRow = EventTableSchema['holdfast_event_cursors'];
 
 export interface PartitionCursor {
   readonly row: CursorRow;
@@ -21,7 +21,10 @@ export interface PartitionCursor {
 }
 
 /** The stored record of a failed event. */
-export type FailedEvent = Pick<Tables['holdfast_event_parked'], 'state' | 'attempts' | 'due' | 'error'>;
+export type FailedEvent = Pick<
+  EventTableSchema['holdfast_event_parked'],
+  'state' | 'attempts' | 'due' | 'error'
+>;
 
 export interface ParkedEvent {
   readonly id: number;
@@ -60,7 +63,11 @@ export class PartitionStore {
   }
 
   /** Stores `changes` under a new version, and throws `StaleCursorError` if `from` is no longer stored. */
-  async save(tx: Kysely<Tables>, from: CursorRow, changes: Partial<CursorRow> = {}): Promise<CursorRow> {
+  async save(
+    tx: Kysely<EventTableSchema>,
+    from: CursorRow,
+    changes: Partial<CursorRow> = {},
+  ): Promise<CursorRow> {
     const row = { ...from, ...changes };
     const { service, consumer, part, parts, source, stream, position, mark, lost } = row;
     // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
@@ -80,7 +87,7 @@ export class PartitionStore {
     return { ...row, version };
   }
 
-  addReceipt(tx: Kysely<Tables>, events: readonly StoredEvent[]): Promise<void> {
+  addReceipt(tx: Kysely<EventTableSchema>, events: readonly StoredEvent[]): Promise<void> {
     return addEventReceipt(tx, this.#partition, events);
   }
 
@@ -102,7 +109,7 @@ export class PartitionStore {
   }
 
   async park(
-    tx: Kysely<Tables>,
+    tx: Kysely<EventTableSchema>,
     events: readonly StoredEvent[],
     state: FailedEvent = waiting,
   ): Promise<void> {
@@ -133,7 +140,7 @@ export class PartitionStore {
   }
 
   /** Removes the events of `key` up to `id`, and makes the key's next event due. */
-  async release(tx: Kysely<Tables>, key: string, id: number, nowMs: number): Promise<void> {
+  async release(tx: Kysely<EventTableSchema>, key: string, id: number, nowMs: number): Promise<void> {
     const ofKey = { ...this.#partition, key };
     await tx
       .deleteFrom('holdfast_event_parked')
@@ -148,7 +155,7 @@ export class PartitionStore {
       .execute();
   }
 
-  async update(tx: Kysely<Tables>, id: number, state: FailedEvent): Promise<void> {
+  async update(tx: Kysely<EventTableSchema>, id: number, state: FailedEvent): Promise<void> {
     await tx.updateTable('holdfast_event_parked').set(state).where('id', '=', id).execute();
   }
 
@@ -157,8 +164,8 @@ export class PartitionStore {
    * see a newer state that a failover then loses, and `save` would accept a decision based on it. One
    * transaction keeps the check and the read on the same server.
    */
-  #readAt<T>(at: CursorRow, read: (tx: Kysely<Tables>) => Promise<T>): Promise<T> {
-    const readAndCheck = async (tx: Kysely<Tables>): Promise<T> => {
+  #readAt<T>(at: CursorRow, read: (tx: Kysely<EventTableSchema>) => Promise<T>): Promise<T> {
+    const readAndCheck = async (tx: Kysely<EventTableSchema>): Promise<T> => {
       const result = await read(tx);
       const stored = await tx
         .selectFrom('holdfast_event_cursors')

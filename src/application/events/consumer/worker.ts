@@ -4,9 +4,9 @@ import { retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { EventMetrics } from '../metrics.ts';
-import type { ConsumerPlan } from '../options.ts';
+import type { ResolvedConsumerConfig } from '../options.ts';
 import { type RepeatedTask, sleepUnlessAborted, startRepeatedTask } from '../repeat.ts';
-import { inEventTransaction, type Tables } from '../schema.ts';
+import { type EventTableSchema, inEventTransaction } from '../schema.ts';
 import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
 import { EventBatchDeliverer } from './delivery.ts';
 import { PageCursorAdvancer } from './page-progress.ts';
@@ -19,7 +19,7 @@ import {
   StaleCursorError,
 } from './store.ts';
 
-export interface PartitionWorkerParts {
+export interface PartitionWorkerDependencies {
   readonly service: string;
   /** The service's context, which handlers get. */
   readonly scope: ServiceContext;
@@ -33,15 +33,15 @@ export interface PartitionWorkerParts {
  * with a new version, so of two workers that both believe they own the partition only one commits.
  */
 export class PartitionWorker {
-  readonly #plan: ConsumerPlan;
+  readonly #plan: ResolvedConsumerConfig;
   readonly #part: number;
-  readonly #parts: PartitionWorkerParts;
+  readonly #parts: PartitionWorkerDependencies;
   readonly #store: PartitionStore;
   readonly #delivery: EventBatchDeliverer;
   readonly #task: RepeatedTask;
   #outage: { readonly sinceMs: number; isLogged: boolean } | undefined;
 
-  constructor(plan: ConsumerPlan, part: number, parts: PartitionWorkerParts) {
+  constructor(plan: ResolvedConsumerConfig, part: number, parts: PartitionWorkerDependencies) {
     const { service, scope } = parts;
     this.#plan = plan;
     this.#part = part;
@@ -188,7 +188,7 @@ export class PartitionWorker {
     event: StoredEvent,
     attempts: number,
     cause: unknown,
-    write: (tx: Kysely<Tables>, failed: FailedEvent) => Promise<void>,
+    write: (tx: Kysely<EventTableSchema>, failed: FailedEvent) => Promise<void>,
   ): Promise<void> {
     const { name: consumer, attemptsMax, backoff } = this.#plan;
     const { database, host, log } = this.#parts.scope;

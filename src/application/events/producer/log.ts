@@ -2,7 +2,7 @@ import { type CompiledQuery, type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { eventTables, inEventTransaction, type Tables } from '../schema.ts';
+import { type EventTableSchema, eventTables, inEventTransaction } from '../schema.ts';
 import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
 
 /**
@@ -24,7 +24,7 @@ export class EventLog {
   #stampMax = 0;
   readonly #service: string;
   readonly #context: ServiceContext;
-  readonly #tables: Kysely<Tables>;
+  readonly #tables: Kysely<EventTableSchema>;
   /** This query is polled, so it is compiled once. */
   readonly #selectBounds: CompiledQuery<Bounds>;
 
@@ -62,7 +62,7 @@ export class EventLog {
   }
 
   /** Gives positions to a batch of committed events. */
-  async sequence(): Promise<NumberedEvents> {
+  async sequence(): Promise<SequencedEventBatch> {
     const service = this.#service;
     const { clock, random } = this.#context.host;
 
@@ -101,7 +101,7 @@ export class EventLog {
 
   /** Returns a consumer's page without a query, if the batch begins where the consumer is and is complete. */
   pageOf(
-    { before, rows, mark }: NumberedEvents,
+    { before, rows, mark }: SequencedEventBatch,
     { stream, after, names, part, parts, ...pull }: EventsRequest,
   ): EventPage | undefined {
     if (stream !== this.stream || after !== before.head || pull.mark !== before.mark) return undefined;
@@ -229,7 +229,7 @@ type Row = Omit<StoredEvent, 'id'> & { readonly uid: string | null };
 type BatchRow = Omit<Row, 'payload'> & { readonly hash: number; readonly payload: string | null };
 
 /** The events that one transaction has assigned log positions to. Large payloads are omitted. */
-export interface NumberedEvents {
+export interface SequencedEventBatch {
   readonly before: { readonly head: number; readonly mark: string };
   readonly rows: readonly BatchRow[];
   readonly mark: string;

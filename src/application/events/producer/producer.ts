@@ -3,7 +3,7 @@ import type { ServiceContext } from '../../service/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
 import type { EventLogStatus, EventPage, EventsRequest } from '../wire.ts';
-import { EventLog, type NumberedEvents } from './log.ts';
+import { EventLog, type SequencedEventBatch } from './log.ts';
 import { outboxWriter } from './outbox.ts';
 import { ConsumerPositions } from './readers.ts';
 
@@ -11,7 +11,7 @@ interface Waiter {
   /** The state of the log that the consumer has caught up with. */
   readonly mark: string;
   readonly head: number;
-  end(batch?: NumberedEvents): void;
+  end(batch?: SequencedEventBatch): void;
   fail(error: unknown): void;
 }
 
@@ -158,9 +158,9 @@ export class EventProducer {
     this.#wake?.();
   }
 
-  #waitForEvents(mark: string, head: number, waitMs: number): Promise<NumberedEvents | undefined> {
+  #waitForEvents(mark: string, head: number, waitMs: number): Promise<SequencedEventBatch | undefined> {
     return new Promise((resolve, reject) => {
-      const end = (batch?: NumberedEvents): void => {
+      const end = (batch?: SequencedEventBatch): void => {
         timer.cancel();
         this.#waiters.delete(waiter);
         resolve(batch);
@@ -194,7 +194,7 @@ export class EventProducer {
       this.#hasCommitted = false;
       this.#isSignalled = false;
 
-      let batch: NumberedEvents | undefined;
+      let batch: SequencedEventBatch | undefined;
       try {
         if (hasCommitted || (await log.refresh())) batch = await log.sequence();
         if (batch?.isFull) this.#hasCommitted = true;

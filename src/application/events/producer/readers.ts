@@ -2,13 +2,13 @@ import type { Kysely } from 'kysely';
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { eventTables, type Tables } from '../schema.ts';
+import { type EventTableSchema, eventTables } from '../schema.ts';
 import type { EventsRequest } from '../wire.ts';
 
 /** A producer's record of how far its consumers have read. The record may lag, which only delays deletion. */
 export class ConsumerPositions {
   readonly #service: string;
-  readonly #tables: Kysely<Tables>;
+  readonly #tables: Kysely<EventTableSchema>;
   readonly #clock: Clock;
   readonly #recorded = new Map<string, { readonly position: number; readonly atMs: number }>();
 

@@ -79,7 +79,7 @@ async function operate(service: string, action: string, id: unknown): Promise<nu
 }
 
 /** Tests the guarantees of events on a database engine. */
-export function eventsAcceptance(database: () => Promise<TestPlace>): void {
+export function defineEventAcceptanceTests(database: () => Promise<TestPlace>): void {
   const test = (name: string, run: () => Promise<void>): void =>
     it(name, { timeout: 60_000 }, () => {
       newPlace = database;

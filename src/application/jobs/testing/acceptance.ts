@@ -8,47 +8,47 @@ import { defineJob, enableEnqueuing } from '../index.ts';
 import {
   expectEventually,
   GroupedJob,
-  insertPayload,
-  range,
+  IntegerTestJob,
+  integerRange,
+  recordJobPayloadHandler,
   startJobService,
   untilAborted,
-  WorkJob,
 } from './stage.ts';
 
 const hourMs = 3_600_000;
 const fail = () => Promise.reject(new Error('down'));
 
 /** Tests the guarantees of jobs on a database engine. */
-export function jobsAcceptance(database): void {
+export function defineJobAcceptanceTests(database): void {
   const start = (job, instances) =>
-    startJobService(database, { jobs: { work: { on: WorkJob, ...job } } }, instances);
+    startJobService(database, { jobs: { work: { on: IntegerTestJob, ...job } } }, instances);
   for (const [name, tests] of Object.entries({ enqueuing, keys, failures, limits, leases }))
     describe(name, { timeout: 30_000 }, () => tests(start));
 }
 
 function enqueuing(start): void {
   it('runs each committed job once, and no uncommitted job', async () => {
-    const shop = await start({ handle: insertPayload }, 2);
-    await shop.transact(async (tx) => void tx.enqueue(WorkJob, 0));
-    await expect(shop.transact((tx) => tx.enqueue(WorkJob, -1).then(fail))).rejects.toThrow('down');
+    const shop = await start({ handle: recordJobPayloadHandler }, 2);
+    await shop.transact(async (tx) => void tx.enqueue(IntegerTestJob, 0));
+    await expect(shop.transact((tx) => tx.enqueue(IntegerTestJob, -1).then(fail))).rejects.toThrow('down');
     const manual = await shop.db().startTransaction().execute();
-    await manual.enqueue(WorkJob, 1);
+    await manual.enqueue(IntegerTestJob, 1);
     await manual.commit().execute();
-    await Promise.all(range(20, 2).map((n) => shop.db().enqueue(WorkJob, n)));
-    expect(new Set(await shop.db().enqueueAll(WorkJob, range(1_100, 22))).size).toBe(1_100);
+    await Promise.all(integerRange(20, 2).map((n) => shop.db().enqueue(IntegerTestJob, n)));
+    expect(new Set(await shop.db().enqueueAll(IntegerTestJob, integerRange(1_100, 22))).size).toBe(1_100);
     await shop.all.runJobs(25_000);
-    expect((await shop.seen()).sort((a, b) => a - b)).toEqual(range(1_122));
+    expect((await shop.seen()).sort((a, b) => a - b)).toEqual(integerRange(1_122));
     expect(shop.lines).toEqual([]);
   });
 
   it('starts no job early, and starts due jobs by priority and then in order', async () => {
-    const shop = await start({ handle: insertPayload, concurrency: 1 });
+    const shop = await start({ handle: recordJobPayloadHandler, concurrency: 1 });
     await shop.transact(async (tx) => {
-      await tx.enqueue(WorkJob, 6, { dueAtMs: Date.now() + 2 * hourMs, priority: 9 });
-      await tx.enqueue(WorkJob, 5, { delayMs: hourMs });
-      await tx.enqueue(WorkJob, 4, { priority: -1 });
-      await tx.enqueueAll(WorkJob, [2, 3]);
-      await tx.enqueue(WorkJob, 1, { priority: 1 });
+      await tx.enqueue(IntegerTestJob, 6, { dueAtMs: Date.now() + 2 * hourMs, priority: 9 });
+      await tx.enqueue(IntegerTestJob, 5, { delayMs: hourMs });
+      await tx.enqueue(IntegerTestJob, 4, { priority: -1 });
+      await tx.enqueueAll(IntegerTestJob, [2, 3]);
+      await tx.enqueue(IntegerTestJob, 1, { priority: 1 });
     });
     await shop.runAfter(hourMs - 60_000);
     expect(await shop.seen()).toEqual([1, 2, 3, 4]);
@@ -70,7 +70,7 @@ function enqueuing(start): void {
     await refused(on, { ...good, at: 'soon' }).toThrow('schema: at:');
     await refused(on, { ...good, any: new Map() }).toThrow('any: JSON cannot');
     await refused(on, { ...good, any: 'x'.repeat(300_000) }).toThrow('characters, over');
-    await refused(WorkJob, 1).toThrow('list it in its "jobs"');
+    await refused(IntegerTestJob, 1).toThrow('list it in its "jobs"');
     for (const options of [
       { delay: 5 },
       { delayMs: Number.NaN },
@@ -97,7 +97,7 @@ function enqueuing(start): void {
       'holdfast_jobs_attempts_total{queue="work",outcome="succeeded"} 1',
     );
     expect(await metrics()).toContain('holdfast_jobs_start_delay_seconds_count{queue="work"} 1');
-    await shop.db().enqueue(WorkJob, 1, { delayMs: hourMs });
+    await shop.db().enqueue(IntegerTestJob, 1, { delayMs: hourMs });
     await shop.all.stop('shop');
     await shop.add({ jobs: {} });
     await expectEventually(metrics).toContain('holdfast_jobs_stored{queue="work",state="delayed"} 1');
@@ -114,14 +114,16 @@ function enqueuing(start): void {
 function keys(start): void {
   it('keeps, replaces or cancels the waiting job', async () => {
     // One at a time: on PostgreSQL, jobs that are due together run in parallel and may commit in any order.
-    const shop = await start({ handle: insertPayload, instanceConcurrency: 1 });
-    const later = (n, key, more) => shop.db().enqueue(WorkJob, n, { delayMs: hourMs, key, ...more });
-    expect(new Set(await Promise.all(range(5).map(() => later(1, 'kept')))).size).toBe(1);
+    const shop = await start({ handle: recordJobPayloadHandler, instanceConcurrency: 1 });
+    const later = (n, key, more) => shop.db().enqueue(IntegerTestJob, n, { delayMs: hourMs, key, ...more });
+    expect(new Set(await Promise.all(integerRange(5).map(() => later(1, 'kept')))).size).toBe(1);
     await later(-1, 'kept');
     expect(await later(-2, 'replaced')).not.toBe(await later(2, 'replaced', { replace: true }));
     await later(-3, 'cancelled');
-    await expect(shop.transact((tx) => tx.cancelJob(WorkJob, 'kept').then(fail))).rejects.toThrow('down');
-    const cancel = () => shop.db().cancelJob(WorkJob, 'cancelled');
+    await expect(shop.transact((tx) => tx.cancelJob(IntegerTestJob, 'kept').then(fail))).rejects.toThrow(
+      'down',
+    );
+    const cancel = () => shop.db().cancelJob(IntegerTestJob, 'cancelled');
     expect([await cancel(), await cancel()]).toEqual([true, false]);
     await shop.runAfter(hourMs + 1);
     await later(3, 'kept', { delayMs: 0 });
@@ -134,7 +136,7 @@ function keys(start): void {
     const seen = [];
     const effect = ({ payload }) => seen.push(payload) && gate.promise.then(fail);
     const shop = await start({ effect, backoffMs: hourMs });
-    const enqueue = (n, key) => shop.db().enqueue(WorkJob, n, { key });
+    const enqueue = (n, key) => shop.db().enqueue(IntegerTestJob, n, { key });
     for (const [n, key] of [
       [1, 'a'],
       [2, 'a'],
@@ -143,12 +145,12 @@ function keys(start): void {
       await enqueue(n, key);
       await expectEventually(() => seen).toContain(n);
     }
-    expect(await shop.db().cancelJob(WorkJob, 'b')).toBe(false);
+    expect(await shop.db().cancelJob(IntegerTestJob, 'b')).toBe(false);
     gate.resolve();
     await shop.all.runJobs();
     await enqueue(4, 'a');
     expect(await shop.queue()).toMatchObject({ retrying: 2, due: 0, running: 0 });
-    expect(await shop.db().cancelJob(WorkJob, 'a')).toBe(true);
+    expect(await shop.db().cancelJob(IntegerTestJob, 'a')).toBe(true);
     await shop.runAfter(2 * hourMs);
     expect(seen).toEqual([1, 2, 3]);
   });
@@ -159,7 +161,7 @@ function failures(start): void {
     const ids = new Set();
     let isDown = true;
     const shop = await start({ effect: (job) => ids.add(job.id) && isDown && fail() });
-    const id = await shop.db().enqueue(WorkJob, 7);
+    const id = await shop.db().enqueue(IntegerTestJob, 7);
     const show = async () => (await shop.operate('show', { id })).json();
     let aheadMs = 0;
     for (let attempts = 1; attempts < 25; attempts++) {
@@ -192,7 +194,7 @@ function failures(start): void {
       seen.push(await untilAborted(signal));
     };
     const shop = await start({ effect, backoffMs: 1, attemptsMax: 2, timeoutMs: 200 });
-    const id = await shop.db().enqueue(WorkJob, 1);
+    const id = await shop.db().enqueue(IntegerTestJob, 1);
     await shop.all.runJobs();
     await shop.runAfter(hourMs - 60_000);
     expect(seen).toEqual([]);
@@ -207,15 +209,15 @@ function failures(start): void {
   it('fails only the job whose handler throws, hangs or swallows a failed statement', async () => {
     const late = Promise.withResolvers();
     const handle = async (job, context) => {
-      await insertPayload(job, context);
+      await recordJobPayloadHandler(job, context);
       if (job.payload === 2) await fail();
       if (job.payload === 4) await sql`SELECT nothing`.execute(context.tx).catch(() => {});
       if (job.payload !== 6) return;
       await untilAborted(context.signal).then(() => sleep(50));
-      late.resolve(insertPayload(job, context).catch(() => {}));
+      late.resolve(recordJobPayloadHandler(job, context).catch(() => {}));
     };
     const shop = await start({ handle, attemptsMax: 1, timeoutMs: 700 });
-    await shop.db().enqueueAll(WorkJob, range(8));
+    await shop.db().enqueueAll(IntegerTestJob, integerRange(8));
     await Promise.all([shop.all.runJobs(), late.promise]);
     expect((await shop.seen()).sort()).toEqual([0, 1, 3, 5, 7]);
     expect(await shop.queue()).toMatchObject({ dead: 3 });
@@ -237,15 +239,23 @@ function limits(start): void {
       running.delete(payload);
     };
     const shop = await start({ on: GroupedJob, effect, concurrency: 3, groupConcurrency: 2 }, 3);
-    await shop.db().enqueueAll(GroupedJob, [...range(40), ...range(3, 100), ...range(3, 200), 300, 400]);
+    await shop
+      .db()
+      .enqueueAll(GroupedJob, [
+        ...integerRange(40),
+        ...integerRange(3, 100),
+        ...integerRange(3, 200),
+        300,
+        400,
+      ]);
     await shop.all.runJobs(25_000);
     expect(peaks).toEqual({ all: 3, group: 2 });
     expect([order.length, order.slice(-15).filter((n) => n >= 100)]).toEqual([48, []]);
   });
 
   it('enforces a rate limit across instances', async () => {
-    const shop = await start({ handle: insertPayload, rate: { count: 4, perMs: hourMs } }, 2);
-    await shop.db().enqueueAll(WorkJob, range(10));
+    const shop = await start({ handle: recordJobPayloadHandler, rate: { count: 4, perMs: hourMs } }, 2);
+    await shop.db().enqueueAll(IntegerTestJob, integerRange(10));
     for (const [aheadMs, count] of [
       [0, 4],
       [0.9 * hourMs, 4],
@@ -271,7 +281,7 @@ function leases(start): void {
     const effect = async ({ attempt }, { signal }) =>
       seen.push(attempt) === 1 && seen.push(await untilAborted(signal));
     const shop = await start({ effect });
-    await shop.db().enqueue(WorkJob, 1);
+    await shop.db().enqueue(IntegerTestJob, 1);
     await expectEventually(() => seen).toHaveLength(1);
     await shop.db().deleteFrom('holdfast_job_members').execute();
     await expectEventually(() => seen).toEqual([1, expect.stringMatching(/lost its lease|taken over/), 1]);
@@ -280,11 +290,11 @@ function leases(start): void {
   it("does not commit a handler's transaction when its job has another owner", async () => {
     let runs = 0;
     const handle = async (_, { tx }) => {
-      await insertPayload({ payload: ++runs }, { tx });
+      await recordJobPayloadHandler({ payload: ++runs }, { tx });
       if (runs === 1) await tx.updateTable('holdfast_jobs').set({ owner: 'other' }).execute();
     };
     const shop = await start({ handle });
-    await shop.db().enqueue(WorkJob, 1);
+    await shop.db().enqueue(IntegerTestJob, 1);
     await expectEventually(shop.seen).toEqual([2]);
   });
 
@@ -297,7 +307,7 @@ function leases(start): void {
     };
     const shop = await start({ effect });
     for (const interruptions of [1, 3]) {
-      await shop.db().enqueueAll(WorkJob, range(3), { delayMs: hourMs });
+      await shop.db().enqueueAll(IntegerTestJob, integerRange(3), { delayMs: hourMs });
       await orphan(shop, { interruptions });
       await shop.all.runJobs();
     }
@@ -314,10 +324,10 @@ function leases(start): void {
     const shop = await start({ effect });
     await enableEnqueuing(
       shop.db(),
-      { service: 'shop', jobs: [WorkJob] },
+      { service: 'shop', jobs: [IntegerTestJob] },
       nodeHost({ faultsAllowed: false }),
     );
-    const id = await shop.db().enqueue(WorkJob, 1);
+    const id = await shop.db().enqueue(IntegerTestJob, 1);
     await expectEventually(() => seen).toHaveLength(1);
     await shop.operate('cancel', { id });
     await expectEventually(() => seen).toEqual(['begun', 'The job was cancelled or taken over.']);
@@ -328,7 +338,7 @@ function leases(start): void {
     const shop = await start({
       effect: () => seen.push('begun') && sleep(600).then(() => seen.push('ended')),
     });
-    await shop.db().enqueue(WorkJob, 1);
+    await shop.db().enqueue(IntegerTestJob, 1);
     await expectEventually(() => seen).toContain('begun');
     await shop.all.stop('shop');
     await shop.add();

@@ -6,20 +6,20 @@ import { defineJob } from '../index.ts';
 import {
   expectEventually,
   GroupedJob,
-  insertPayload,
-  range,
+  IntegerTestJob,
+  integerRange,
+  recordJobPayloadHandler,
   startJobService,
   untilAborted,
-  WorkJob,
 } from './stage.ts';
 
 const hourMs = 3_600_000;
 const change = (shop, values) => shop.db().updateTable('holdfast_jobs').set(values).execute();
 
 /** Tests how jobs recover from requeueing, slow queues and database outages on a database engine. */
-export function recoveryAcceptance(database): void {
+export function defineJobRecoveryTests(database): void {
   const start = (job, others) =>
-    startJobService(database, { jobs: { work: { on: WorkJob, ...job }, ...others } });
+    startJobService(database, { jobs: { work: { on: IntegerTestJob, ...job }, ...others } });
   for (const [name, tests] of Object.entries({ returning, neighbours, stalls }))
     describe(name, { timeout: 30_000 }, () => tests(start));
 }
@@ -30,20 +30,20 @@ function returning(start): void {
     ['a dead instance has left', { state: 'running', owner: 'gone' }],
   ])('deduplicates against a job that %s', async (_, values) => {
     const shop = await start({ effect() {}, rate: { count: 1, perMs: hourMs } });
-    await shop.db().enqueue(WorkJob, 0);
+    await shop.db().enqueue(IntegerTestJob, 0);
     await shop.all.runJobs();
-    const id = await shop.db().enqueue(WorkJob, 1, { key: 'k' });
+    const id = await shop.db().enqueue(IntegerTestJob, 1, { key: 'k' });
     await change(shop, { ...values, slot: id });
     await shop.operate('retry', { id: 'all' });
     await expectEventually(shop.queue).toMatchObject({ due: 1 });
-    expect(await shop.db().enqueue(WorkJob, 2, { key: 'k' })).toBe(id);
+    expect(await shop.db().enqueue(IntegerTestJob, 2, { key: 'k' })).toBe(id);
   });
 
   it('does not start a job early that an instance with a fast clock has made ready', async () => {
-    const shop = await start({ handle: insertPayload });
-    await shop.db().enqueue(WorkJob, 1, { delayMs: hourMs });
+    const shop = await start({ handle: recordJobPayloadHandler });
+    await shop.db().enqueue(IntegerTestJob, 1, { delayMs: hourMs });
     await change(shop, { state: 'ready' });
-    await shop.db().enqueue(WorkJob, 2);
+    await shop.db().enqueue(IntegerTestJob, 2);
     await expectEventually(shop.seen).toContain(2);
     expect(await shop.seen()).toEqual([2]);
     await shop.runAfter(hourMs + 1);
@@ -70,9 +70,9 @@ function neighbours(start): void {
   it('claims few jobs of a slow queue at a time, although another queue is fast', async () => {
     const Slow = defineJob('slow', z.int());
     const shop = await start({ handle() {} }, { slow: { on: Slow, handle: () => sleep(200) } });
-    await shop.db().enqueueAll(WorkJob, range(300));
+    await shop.db().enqueueAll(IntegerTestJob, integerRange(300));
     await shop.all.runJobs();
-    await shop.db().enqueueAll(Slow, range(100));
+    await shop.db().enqueueAll(Slow, integerRange(100));
     await expectEventually(async () => (await shop.queue()).running).toBeGreaterThan(0);
     expect((await shop.queue()).running).toBeLessThanOrEqual(4);
   });
@@ -88,10 +88,12 @@ function neighbours(start): void {
     };
     const shop = await start({ effect, instanceConcurrency: 300 });
     await Promise.all(
-      range(20).map((n) => shop.db().enqueueAll(WorkJob, range(100, 100 * n), { priority: n % 3 })),
+      integerRange(20).map((n) =>
+        shop.db().enqueueAll(IntegerTestJob, integerRange(100, 100 * n), { priority: n % 3 }),
+      ),
     );
     await shop.all.runJobs();
-    expect([peak, seen.sort((a, b) => a - b)]).toEqual([300, range(2_000)]);
+    expect([peak, seen.sort((a, b) => a - b)]).toEqual([300, integerRange(2_000)]);
   });
 
   it('stores none of the jobs that share a commit if one of its statements fails', async () => {
@@ -113,7 +115,7 @@ function stalls(start): void {
     const effect = async (_, { signal }) =>
       seen.push('begun') === 1 && seen.push(await untilAborted(signal));
     const shop = await start({ effect });
-    await shop.db().enqueue(WorkJob, 1);
+    await shop.db().enqueue(IntegerTestJob, 1);
     await expectEventually(() => seen).toHaveLength(1);
     await change(shop, { interruptions: 3 });
     await sql`ALTER TABLE holdfast_job_members RENAME TO unreachable`.execute(shop.db());
@@ -124,10 +126,10 @@ function stalls(start): void {
 
   it('commits a job whose handler runs for longer than a lease lasts', async () => {
     const handle = async (job, context) => {
-      for (const _ of range(13)) await insertPayload(job, context).then(() => sleep(500));
+      for (const _ of integerRange(13)) await recordJobPayloadHandler(job, context).then(() => sleep(500));
     };
     const shop = await start({ handle });
-    await shop.db().enqueue(WorkJob, 1);
+    await shop.db().enqueue(IntegerTestJob, 1);
     await expectEventually(shop.seen).toHaveLength(13);
   });
 }

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { expectEventually, insertPayload, range, startJobService } from './stage.ts';
+import { expectEventually, integerRange, recordJobPayloadHandler, startJobService } from './stage.ts';
 
 const hourMs = 3_600_000;
-const handle = ({ dueAtMs }, context) => insertPayload({ payload: dueAtMs }, context);
+const handle = ({ dueAtMs }, context) => recordJobPayloadHandler({ payload: dueAtMs }, context);
 const hourly = (more) => ({ schedules: { tick: { cron: '0 * * * *', handle, ...more } } });
 
 /** Tests the guarantees of schedules on a database engine. */
-export function schedulesAcceptance(database): void {
+export function defineScheduleAcceptanceTests(database): void {
   /**
    * Starts at half past the hour, with nothing due. `hours` returns the due times that have run, in hours.
    */
@@ -21,7 +21,7 @@ export function schedulesAcceptance(database): void {
     };
     moveTo(0.5);
     await shop.all.stop('shop');
-    for (const _ of range(instances)) await shop.add(options);
+    for (const _ of integerRange(instances)) await shop.add(options);
     const runAt = async (...hours) => {
       for (const hour of hours) await shop.all.runJobs(moveTo(hour));
     };

@@ -4,12 +4,12 @@ import { defineApi, implement } from '../../api/index.ts';
 import { startServices } from '../../api/testing/index.ts';
 import { defineJob } from '../index.ts';
 
-export const WorkJob = defineJob('work', z.int());
+export const IntegerTestJob = defineJob('work', z.int());
 export const GroupedJob = defineJob('grouped', z.int(), { group: (n) => Math.floor(n / 100) });
 
 export const expectEventually = (read) => expect.poll(read, { timeout: 15_000, interval: 10 });
-export const range = (count, from = 0) => Array.from({ length: count }, (_, n) => from + n);
-export const insertPayload = ({ payload }, { tx }) =>
+export const integerRange = (count, from = 0) => Array.from({ length: count }, (_, n) => from + n);
+export const recordJobPayloadHandler = ({ payload }, { tx }) =>
   tx.insertInto('seen').values({ n: payload }).execute();
 export const untilAborted = (signal) =>
   new Promise((resolve) => signal.addEventListener('abort', () => resolve(signal.reason.message)));
@@ -26,7 +26,7 @@ export async function startJobService(database, options, instances = 1) {
     return { ...service, http };
   };
   const all = await startServices(
-    range(instances).map(() => define(options)),
+    integerRange(instances).map(() => define(options)),
     { database },
   );
   onTestFinished(() => all.stop());

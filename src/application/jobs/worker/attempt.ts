@@ -3,21 +3,21 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import type { QueuePlan } from '../options.ts';
+import type { ResolvedQueueConfig } from '../options.ts';
 import type { ClaimedJob } from './claim.ts';
 import type { AttemptOutcome } from './outcomes.ts';
 
 /** A job that this instance has claimed. */
 export class JobAttempt {
   readonly job: ClaimedJob;
-  readonly plan: QueuePlan;
+  readonly plan: ResolvedQueueConfig;
   readonly owner: string;
   /** Why the attempt was revoked, for example after a lost lease. Its outcome is then discarded. */
   revocation: Error | undefined;
   readonly #scope: ServiceContext;
   #abort: ((reason: Error) => void) | undefined;
 
-  constructor(job: ClaimedJob, plan: QueuePlan, owner: string, scope: ServiceContext) {
+  constructor(job: ClaimedJob, plan: ResolvedQueueConfig, owner: string, scope: ServiceContext) {
     this.job = job;
     this.plan = plan;
     this.owner = owner;

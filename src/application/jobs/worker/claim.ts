@@ -1,6 +1,6 @@
 /** Claims due jobs of one queue. A queue with limits is locked first, so that no instance exceeds them. */
 import { limits } from '../limits.ts';
-import type { QueuePlan } from '../options.ts';
+import type { ResolvedQueueConfig } from '../options.ts';
 import type { JobRow } from '../schema.ts';
 import { type JobStore, jobsInStateSql, type RunSql } from '../store.ts';
 import { JobRateWindow } from './rate.ts';
@@ -10,7 +10,7 @@ const claimed = 'id, grp, rank, due, key, payload, trace, created, attempts, int
 export type ClaimedJob = Omit<JobRow, 'name' | 'state' | 'slot' | 'owner' | 'cancelled' | 'error'>;
 
 export interface JobClaimRequest {
-  readonly plan: QueuePlan;
+  readonly plan: ResolvedQueueConfig;
   readonly owner: string;
   readonly count: number;
   /** Whether the claim may take a job that is suspected of crashing its process. */

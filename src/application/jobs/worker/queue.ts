@@ -1,7 +1,7 @@
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
-import type { QueuePlan } from '../options.ts';
+import type { ResolvedQueueConfig } from '../options.ts';
 import type { JobStore, RunSql } from '../store.ts';
 import { JobAttempt } from './attempt.ts';
 import { type ClaimedJob, claimJobs, type JobClaimResult, promoteDueJobs } from './claim.ts';
@@ -14,7 +14,7 @@ import {
   restoreDeduplicationKeys,
 } from './outcomes.ts';
 
-export interface JobQueueParts {
+export interface JobQueueDependencies {
   readonly store: JobStore;
   /** The service's context, which handlers get. */
   readonly scope: ServiceContext;
@@ -43,7 +43,7 @@ const isSuspect = ({ interruptions }: ClaimedJob): boolean => interruptions >= l
  * further jobs, usually in one transaction.
  */
 export class JobQueue {
-  readonly plan: QueuePlan;
+  readonly plan: ResolvedQueueConfig;
   /** By id: the attempts whose jobs this instance owns, until their outcome is stored. */
   readonly held = new Map<string, JobAttempt>();
 
@@ -53,11 +53,11 @@ export class JobQueue {
   hasSuspect = false;
   dueMs = Number.POSITIVE_INFINITY;
 
-  readonly #parts: JobQueueParts;
+  readonly #parts: JobQueueDependencies;
   readonly #outcomes = new Map<JobAttempt, AttemptOutcome>();
   #lastGroup: string | undefined;
 
-  constructor(plan: QueuePlan, parts: JobQueueParts) {
+  constructor(plan: ResolvedQueueConfig, parts: JobQueueDependencies) {
     this.plan = plan;
     this.#parts = parts;
   }

@@ -1,6 +1,6 @@
 import { type JobStore, jobsInStateSql } from '../store.ts';
 
-export interface QueueSurvey {
+export interface QueuePollSnapshot {
   /** One entry for each non-empty state of each queue. `atMs` is the first due time of the delayed jobs. */
   readonly waiting: readonly { readonly state: string; readonly name: string; readonly atMs: number }[];
   /** The heartbeat count of each lease holder. It is undefined for an owner of jobs without a lease row. */
@@ -15,11 +15,11 @@ export interface QueueSurvey {
 }
 
 /** Reads all that an instance polls for. It is the only statement that an idle worker sends. */
-export async function surveyQueues(
+export async function readQueuePollSnapshot(
   store: JobStore,
   names: readonly string[],
   member = '',
-): Promise<QueueSurvey> {
+): Promise<QueuePollSnapshot> {
   const queues = store.isSqlite ? 'json_each(:names)' : 'unnest(CAST(:names AS TEXT[])) AS value';
   const first = (state: string, order: string): string =>
     `SELECT '${state}' AS kind, value AS name,

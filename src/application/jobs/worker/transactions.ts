@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { sharesTransaction } from '../../background/index.ts';
 import { limits } from '../limits.ts';
-import type { QueuePlan } from '../options.ts';
+import type { ResolvedQueueConfig } from '../options.ts';
 import type { JobStore } from '../store.ts';
 import type { JobAttempt } from './attempt.ts';
 import { type AttemptOutcome, completeJobs } from './outcomes.ts';
@@ -23,7 +23,7 @@ export class JobTransactionRunner {
   readonly #pending: JobAttempt[] = [];
   /** The remaining attempts of failed transactions, to be repeated. These batches take no further jobs. */
   readonly #repeats: JobAttempt[][] = [];
-  readonly #windows = new Map<QueuePlan, number>();
+  readonly #windows = new Map<ResolvedQueueConfig, number>();
   /** On SQLite, the batch whose transaction is open. */
   #writing: readonly JobAttempt[] = [];
   #openCount = 0;
@@ -42,7 +42,7 @@ export class JobTransactionRunner {
   }
 
   /** Returns how many claimed attempts a queue should hold at once, based on its latest transactions. */
-  windowOf(plan: QueuePlan): number {
+  windowOf(plan: ResolvedQueueConfig): number {
     return this.#windows.get(plan) ?? limits.transactionsMax;
   }
 

@@ -3,14 +3,14 @@ import { BackgroundPoller, type Drainable, settlesWithin } from '../../backgroun
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
-import type { QueuePlan } from '../options.ts';
+import type { ResolvedQueueConfig } from '../options.ts';
 import type { ScheduleRunner } from '../schedules.ts';
 import type { JobStore } from '../store.ts';
 import type { JobAttempt } from './attempt.ts';
 import { InstanceLease, LeaseTakeover } from './lease.ts';
 import { type AttemptOutcome, releaseJobs } from './outcomes.ts';
 import { JobQueue } from './queue.ts';
-import { surveyQueues } from './survey.ts';
+import { readQueuePollSnapshot } from './survey.ts';
 import { JobTransactionRunner } from './transactions.ts';
 
 interface WorkerParts {
@@ -34,7 +34,7 @@ export class JobWorker implements Drainable {
   /** Set once the instance is stopping, and called when it holds no job. */
   #onIdle: (() => void) | undefined;
 
-  constructor(plans: readonly QueuePlan[], parts: WorkerParts) {
+  constructor(plans: readonly ResolvedQueueConfig[], parts: WorkerParts) {
     const { store, scope } = parts;
     this.#parts = parts;
 
@@ -200,7 +200,7 @@ export class JobWorker implements Drainable {
 
     this.#surveyAtMs = sentMs + limits.pollMs;
     const names = [...this.#queues.keys()];
-    const survey = await surveyQueues(store, names, member).catch((error: unknown) => {
+    const survey = await readQueuePollSnapshot(store, names, member).catch((error: unknown) => {
       this.#takeover.excuse();
       throw error;
     });

@@ -3,7 +3,7 @@ import type { ServiceDefinition } from '../define.ts';
 import { isLoopback, type ServiceEnvironment } from '../settings/environment.ts';
 
 /** What to do about a cluster key that would cross the network unencrypted. */
-export const plaintextAdvice =
+export const enableTlsAdviceText =
   'Set HOLDFAST_TLS_CERT, HOLDFAST_TLS_KEY and HOLDFAST_TLS_CA (see: holdfast certs), or ' +
   'HOLDFAST_TRUSTED_NETWORK=true if no third party can read this network.';
 
@@ -22,11 +22,11 @@ export function plaintextWarning(
   // key.
   if (remote === undefined && (isPublic || isLoopback(host))) return undefined;
   const way = remote === undefined ? `from other machines to ${host}` : `to ${remote}`;
-  return `The cluster key travels unencrypted ${way}. ${plaintextAdvice}`;
+  return `The cluster key travels unencrypted ${way}. ${enableTlsAdviceText}`;
 }
 
 /** Returns what a service should log at its start about who can reach its internal endpoints. */
-export function exposureWarnings(definition: ServiceDefinition, env: ServiceEnvironment): string[] {
+export function endpointExposureWarnings(definition: ServiceDefinition, env: ServiceEnvironment): string[] {
   const plaintext = plaintextWarning(definition, env);
   const warnings = plaintext === undefined ? [] : [plaintext];
   if (env.clusterKey !== undefined) return warnings;

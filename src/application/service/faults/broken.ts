@@ -23,7 +23,11 @@ interface KeptResponse {
  * Injects one of the platform's deliberate bugs (`holdfast up --break`) in front of a service's handlers.
  * Requests with the cluster key are spared, so that a drill finds this bug and not its consequences.
  */
-export function breakService(app: FastifyInstance, name: Breakage, ownAddress: () => string): void {
+export function injectDeliberateServiceBug(
+  app: FastifyInstance,
+  name: Breakage,
+  ownAddress: () => string,
+): void {
   const how = canonicalBreakage(name);
   const bug = bugs[how];
   if (bug === undefined) return;

@@ -39,7 +39,7 @@ export function addFaultRoutes(
  * Holds work back while a `pause` fault is injected. The work is bounded, because all of it has passed
  * admission and is dropped when its caller disconnects.
  */
-export class PauseGate {
+export class PauseFaultGate {
   readonly #faults: Faults;
   readonly #held = new Set<() => void>();
   readonly #unsubscribe: () => void;

@@ -9,10 +9,10 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createCalls, fixedDiscovery, instanceAt } from '../../../network/calls/index.ts';
 import { frameOf, grpcService } from '../../../network/grpc/index.ts';
-import { textService } from '../../../network/grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../../network/grpc/testing/index.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
 
-const desc = textService('test.Echo', [
+const desc = stringGrpcServiceDescriptor('test.Echo', [
   { name: 'Say' },
   { name: 'Chat', clientStreaming: true, serverStreaming: true },
 ]);

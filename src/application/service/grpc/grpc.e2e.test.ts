@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type AssertionFailure, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { type CallContext, currentContext } from '../../../network/calls/index.ts';
 import { type GrpcService, grpcService } from '../../../network/grpc/index.ts';
-import { textService } from '../../../network/grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../../network/grpc/testing/index.ts';
 import type { StartOptions } from '../lifecycle/running.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
@@ -19,7 +19,7 @@ let context: CallContext | undefined;
 
 /** Returns `test.Subject/Ask`, a string-to-string method that delegates to the current `handle`. */
 function subjectService(): GrpcService {
-  const desc = textService('test.Subject', [{ name: 'Ask' }]);
+  const desc = stringGrpcServiceDescriptor('test.Subject', [{ name: 'Ask' }]);
   const ask = async (request: unknown) => {
     context = currentContext();
     return { value: await handle((request as { value: string }).value) };

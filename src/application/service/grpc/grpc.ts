@@ -16,7 +16,7 @@ import type {
   ServerCall,
 } from '../../../network/grpc/index.ts';
 import { tooBusyMessage } from '../requests/intake.ts';
-import type { PortContext } from '../requests/serving.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
 
 /** @internal Forwards a gRPC call, streaming the bytes of its messages without parsing them. */
 export type ForwardGrpc = ((call: ServerCall) => void) & {
@@ -24,7 +24,7 @@ export type ForwardGrpc = ((call: ServerCall) => void) & {
   readonly routes?: ((path: string) => boolean) | undefined;
 };
 
-export interface GrpcOptions extends PortContext {
+export interface GrpcOptions extends ProtocolServerContext {
   readonly services: readonly GrpcService[];
   readonly forward?: ForwardGrpc | undefined;
 }

@@ -1,6 +1,6 @@
 import type * as http from 'node:http';
 import type { Socket } from 'node:net';
-import { addresseeHeader, mustEchoAddressee } from '../../../network/calls/serving/index.ts';
+import { addresseeHeader, mustEchoTargetServiceHeader } from '../../../network/calls/serving/index.ts';
 import type { ConnectionTracker, ConnectionTrackerOptions } from '../port/connections.ts';
 import { recordResponseSent } from './served.ts';
 
@@ -54,7 +54,7 @@ export function connectionAwareResponseClass(
       }
     }
     const repeats =
-      mustEchoAddressee(status) || (status === 421 && isMisdirected?.(this.req.headers) === true);
+      mustEchoTargetServiceHeader(status) || (status === 421 && isMisdirected?.(this.req.headers) === true);
     const addressee = repeats ? this.req.headers[addresseeHeader] : undefined;
     if (addressee !== undefined) this.setHeader(addresseeHeader, addressee);
     const response = writeHead.call(this, status, reason, headers);

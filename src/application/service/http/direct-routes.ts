@@ -4,8 +4,8 @@ import { toErrorResponse } from '../errors.ts';
 import type { DirectReply, DirectRoute, DirectRoutesPort } from '../port/front.ts';
 import { writeBatched } from '../requests/batching.ts';
 import { errorResponseFor, type ServedRequest } from '../requests/served-request.ts';
-import type { PortContext } from '../requests/serving.ts';
-import { dateLine, rawRequestParser, responseStatusLines } from './raw-http.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
+import { httpDateHeaderLine, rawRequestParser, responseStatusLines } from './raw-http.ts';
 
 /** A last path segment that needs no decoding. */
 const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
@@ -16,11 +16,11 @@ const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
  * timeouts and protocol errors.
  */
 export class DirectRoutes {
-  readonly #options: PortContext;
+  readonly #options: ProtocolServerContext;
   readonly #routes: readonly (DirectRoute & { readonly prefix: string; readonly param: string })[];
   readonly #parse: ReturnType<typeof rawRequestParser>;
 
-  constructor(routes: readonly DirectRoute[], options: PortContext) {
+  constructor(routes: readonly DirectRoute[], options: ProtocolServerContext) {
     this.#options = options;
     this.#routes = routes.map((route) => {
       const [prefix = '', param = ''] = route.path.split(':');
@@ -114,7 +114,7 @@ export class DirectRoutes {
     const keptS = Math.floor(this.#options.limits.keepAliveTimeoutMs / 1_000);
     const connection = isLast ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${keptS}`;
     const length = `content-length: ${Buffer.byteLength(body)}\r\n`;
-    return `${length}${dateLine()}Connection: ${connection}\r\n\r\n${body}`;
+    return `${length}${httpDateHeaderLine()}Connection: ${connection}\r\n\r\n${body}`;
   }
 }
 

@@ -11,7 +11,7 @@ import { AssertionFailure, HoldfastError } from '../../../foundation/std/index.t
 import { type ErrorResponse, refusal, toErrorResponse } from '../errors.ts';
 import type { PortListener } from '../port/listener.ts';
 import { errorResponseFor, type ServedRequest } from '../requests/served-request.ts';
-import type { PortContext } from '../requests/serving.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
 import { AllowedMethodFinder } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
 import type { ClientErrorResponder } from './client-errors.ts';
@@ -19,7 +19,7 @@ import { lazySchemaCompilers, markCompilersAsDefault } from './schema-compilers.
 import { recordHandlerPromise, servedRequestOf } from './served.ts';
 import type { HttpTransport } from './transport.ts';
 
-export interface HttpOptions extends PortContext {
+export interface HttpOptions extends ProtocolServerContext {
   readonly listener: PortListener;
   readonly transport: HttpTransport;
   readonly clientErrors: ClientErrorResponder;
@@ -125,7 +125,7 @@ function onError(options: HttpOptions, error: unknown, request: FastifyRequest, 
  * A request made with Fastify's `inject` bypasses the HTTP transport, so its `ServedRequest` is created here,
  * exempt from admission control.
  */
-function injected({ intake }: PortContext, { request, raw }: FastifyReply): ServedRequest {
+function injected({ intake }: ProtocolServerContext, { request, raw }: FastifyReply): ServedRequest {
   const served = intake.exempt({ method: request.method, target: request.url, headers: {} }, raw);
   served.end(0);
   return served;

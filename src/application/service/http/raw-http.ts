@@ -1,8 +1,8 @@
 // HTTP/1.1 for the paths that bypass node:http. They take only ordinary requests and leave the rest to it.
 
 import type { IncomingHttpHeaders } from 'node:http';
-import { addresseeHeader, mustEchoAddressee } from '../../../network/calls/serving/index.ts';
-import { FieldNames, limits as http1Limits, RequestReader } from '../../../network/http1/index.ts';
+import { addresseeHeader, mustEchoTargetServiceHeader } from '../../../network/calls/serving/index.ts';
+import { HeaderNameMatcher, limits as http1Limits, RequestReader } from '../../../network/http1/index.ts';
 import type { ServiceLimits } from '../limits.ts';
 
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
@@ -18,7 +18,7 @@ export interface RawRequest {
 export function rawRequestParser(limits: ServiceLimits): (bytes: Buffer) => RawRequest | undefined {
   const headBytesMax = Math.min(http1Limits.headBytesMax, limits.headBytesMax);
   const fieldsMax = Math.min(http1Limits.fieldsMax, limits.headersMax);
-  const reader = new RequestReader(new FieldNames(), { ...http1Limits, headBytesMax, fieldsMax });
+  const reader = new RequestReader(new HeaderNameMatcher(), { ...http1Limits, headBytesMax, fieldsMax });
   return (bytes) => {
     reader.reset();
     const end = reader.take(bytes, 0);
@@ -43,14 +43,14 @@ const isUnusual = (name: string): boolean =>
  * responded.
  */
 export function responseStatusLines(status: number, { headers }: RawRequest): string {
-  const addressee = mustEchoAddressee(status) ? headers[addresseeHeader] : undefined;
+  const addressee = mustEchoTargetServiceHeader(status) ? headers[addresseeHeader] : undefined;
   const line = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;
   return addressee === undefined ? line : `${line}${addresseeHeader}: ${addressee}\r\n`;
 }
 
 let formatted = { second: 0, line: '' };
 
-export function dateLine(): string {
+export function httpDateHeaderLine(): string {
   const second = Math.floor(Date.now() / 1_000);
   if (second !== formatted.second) formatted = { second, line: `Date: ${new Date().toUTCString()}\r\n` };
   return formatted.line;

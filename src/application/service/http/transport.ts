@@ -6,7 +6,7 @@ import { isAlwaysAnswered } from '../lifecycle/health.ts';
 import { deferToEndOfTurn } from '../requests/batching.ts';
 import { tooBusyMessage } from '../requests/intake.ts';
 import type { ServedRequest } from '../requests/served-request.ts';
-import type { PortContext } from '../requests/serving.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
 import type { ClientErrorResponder } from './client-errors.ts';
 import { attachServedRequest, handlerPromiseOf, servedRequestOf } from './served.ts';
 import { hasOneHostHeader, toOriginForm } from './target.ts';
@@ -16,12 +16,12 @@ const mediaType = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+\s*(;|$)/;
 
 /** Carries requests from node:http to the Fastify app. It is on the hot path, so it allocates very little. */
 export class HttpTransport {
-  readonly #serving: PortContext;
+  readonly #serving: ProtocolServerContext;
   readonly #clientErrors: ClientErrorResponder;
   /** Fastify's own handler, known once the app is made. */
   #handle: RequestListener | undefined;
 
-  constructor(serving: PortContext, clientErrors: ClientErrorResponder) {
+  constructor(serving: ProtocolServerContext, clientErrors: ClientErrorResponder) {
     this.#serving = serving;
     this.#clientErrors = clientErrors;
   }

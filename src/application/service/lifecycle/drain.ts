@@ -5,7 +5,7 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { Calls, InstanceState } from '../../../network/calls/index.ts';
 import type { GrpcTransport } from '../grpc/grpc.ts';
 import type { ServiceLimits } from '../limits.ts';
-import type { LinkEndpoints } from '../links/link-endpoints.ts';
+import type { LinkRpcServer } from '../links/link-endpoints.ts';
 import type { PortListener } from '../port/listener.ts';
 import type { RequestIntake } from '../requests/intake.ts';
 import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
@@ -25,7 +25,7 @@ export interface DrainDependencies {
   readonly grpc: GrpcTransport | undefined;
   readonly registry: RegistryConnection;
   readonly app: FastifyInstance;
-  readonly linkEndpoints: Pick<LinkEndpoints, 'drain' | 'delivered' | 'close'> | undefined;
+  readonly linkEndpoints: Pick<LinkRpcServer, 'drain' | 'delivered' | 'close'> | undefined;
   readonly calls: Calls;
   /** Runs the service's own `onDrain` callbacks, unless that has happened. */
   finishWork(): Promise<unknown>;

@@ -2,9 +2,9 @@ import type { FastifyInstance } from 'fastify';
 import type { Calls, InstanceState } from '../../../network/calls/index.ts';
 import type { ServiceContext } from '../define.ts';
 import { addFaultRoutes } from '../faults/faults.ts';
-import { addCallsRoute } from '../outbound/calls.ts';
+import { addUpstreamStatusRoute } from '../outbound/calls.ts';
 import { addReplacedAttemptRoute } from '../requests/replaced-route.ts';
-import type { PortContext } from '../requests/serving.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
 import { effectiveSettingsOf } from '../settings/settings.ts';
 import type { ServiceDatabase } from '../storage/database.ts';
 import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
@@ -12,7 +12,7 @@ import { addEjectionRoutes } from './ejection.ts';
 import { addHealthRoutes, internalPrefix } from './health.ts';
 
 interface PlatformParts {
-  readonly serving: PortContext;
+  readonly serving: ProtocolServerContext;
   readonly database: ServiceDatabase;
   readonly telemetry: ServiceTelemetry;
   readonly allCalls: readonly Calls[];
@@ -36,6 +36,6 @@ export function addPlatformRoutes(
   addFaultRoutes(app, host.faults, requireKey);
   addEjectionRoutes(app, parts.setEjected, requireKey);
   addReplacedAttemptRoute(app, intake.replaced, env.clusterKey);
-  addCallsRoute(app, parts.allCalls, requireKey);
+  addUpstreamStatusRoute(app, parts.allCalls, requireKey);
   app.get(`${internalPrefix}settings`, { onRequest: requireKey }, () => effectiveSettingsOf(env, limits));
 }

@@ -3,11 +3,11 @@ import type { FastifyInstance } from 'fastify';
 import { type AssertionFailure, must } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { Instance, InstanceState } from '../../../network/calls/index.ts';
-import { addresseeMetadata, outsideRequestContext } from '../../../network/calls/serving/index.ts';
+import { outsideRequestContext, serviceNameEchoMetadata } from '../../../network/calls/serving/index.ts';
 import { type AllowedCallers, everyService } from '../access/callers.ts';
 import { clusterKeyGuard } from '../access/key.ts';
 import { logKeyChanges } from '../access/key-changes.ts';
-import { exposureWarnings } from '../access/plaintext.ts';
+import { endpointExposureWarnings } from '../access/plaintext.ts';
 import type { ServiceContext, ServiceDefinition } from '../define.ts';
 import { withErrorBodyFallback } from '../errors.ts';
 import type { GrpcTransport } from '../grpc/grpc.ts';
@@ -15,16 +15,20 @@ import { ClientErrorResponder } from '../http/client-errors.ts';
 import { createFastifyApp } from '../http/http.ts';
 import { HttpTransport } from '../http/transport.ts';
 import { limits as defaultLimits, type ServiceLimits } from '../limits.ts';
-import type { LinkEndpoints } from '../links/link-endpoints.ts';
+import type { LinkRpcServer } from '../links/link-endpoints.ts';
 import { noOutboundClients, openOutboundClients } from '../outbound/outbound.ts';
 import type { DirectRoute } from '../port/front.ts';
 import { PortListener } from '../port/listener.ts';
 import { checkPortIsFree, formatHostAndPort, openPort } from '../port/open-port.ts';
-import { type AcceptSocket, customProtocol, customProtocolRefusal } from '../port/own-protocol.ts';
-import { PortTls } from '../port/port-tls.ts';
+import {
+  customProtocol,
+  customProtocolNoRegistryError,
+  type SocketAcceptor,
+} from '../port/own-protocol.ts';
+import { ListenerTlsTerminator } from '../port/port-tls.ts';
 import type { Endpoint } from '../requests/endpoints.ts';
 import { RequestIntake } from '../requests/intake.ts';
-import type { PortContext } from '../requests/serving.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
 import { ServiceDatabase } from '../storage/database.ts';
 import { messageHandler } from '../telemetry/messages.ts';
@@ -37,33 +41,33 @@ import { addPlatformRoutes } from './platform-routes.ts';
 import { announcedHost, RegistryConnection } from './registration.ts';
 import type { StartOptions } from './running.ts';
 
-export interface ServiceOptions extends StartOptions {
+export interface ServiceRuntimeOptions extends StartOptions {
   readonly colocation?: Colocation | undefined;
 }
 
 /** Puts the parts of a running service together, and starts them in order. */
-export class Service implements ColocatedService {
+export class ServiceRuntime implements ColocatedService {
   readonly name: string;
   readonly log: Logger;
   readonly #definition: ServiceDefinition;
-  readonly #options: ServiceOptions;
+  readonly #options: ServiceRuntimeOptions;
   readonly #env: ServiceEnvironment;
   readonly #limits: ServiceLimits;
   readonly #registry: RegistryConnection;
   #outbound = noOutboundClients;
   readonly #intake: RequestIntake;
-  readonly #serving: PortContext;
+  readonly #serving: ProtocolServerContext;
   readonly #transport: HttpTransport;
   readonly #clientErrors: ClientErrorResponder;
   readonly #telemetry: ServiceTelemetry;
   readonly #database = new ServiceDatabase();
   readonly #drainCallbacks: (() => unknown)[] = [];
-  readonly #tls: PortTls | undefined;
+  readonly #tls: ListenerTlsTerminator | undefined;
   #context: ServiceContext | undefined;
   #listener: PortListener | undefined;
   #app: FastifyInstance | undefined;
   #grpc: GrpcTransport | undefined;
-  #linkEndpoints: LinkEndpoints | undefined;
+  #linkEndpoints: LinkRpcServer | undefined;
   #state: InstanceState = 'starting';
   #isListed = false;
   #port = 0;
@@ -72,7 +76,7 @@ export class Service implements ColocatedService {
 
   constructor(
     definition: ServiceDefinition,
-    options: ServiceOptions,
+    options: ServiceRuntimeOptions,
     env: ServiceEnvironment,
     log: Logger,
   ) {
@@ -83,7 +87,7 @@ export class Service implements ColocatedService {
     this.#env = env;
     this.name = definition.name;
     this.log = log;
-    this.#tls = PortTls.open(definition, env, log);
+    this.#tls = ListenerTlsTerminator.open(definition, env, log);
     const limits = { ...defaultLimits, ...definition.limits, ...options.limits };
     const errorBody = withErrorBodyFallback(definition.errorBody, log);
     this.#limits = limits;
@@ -164,7 +168,7 @@ export class Service implements ColocatedService {
       throw error;
     }
     const { colocation } = this.#options;
-    const warnings = colocation === undefined ? exposureWarnings(this.#definition, this.#env) : [];
+    const warnings = colocation === undefined ? endpointExposureWarnings(this.#definition, this.#env) : [];
     for (const error of warnings) this.log.warn({ error });
     logKeyChanges(this.log);
 
@@ -174,7 +178,7 @@ export class Service implements ColocatedService {
     // front writes its own responses without it.
     this.#registry.metadata = this.#listener?.hasFront
       ? this.metadata
-      : { ...this.metadata, ...addresseeMetadata(this.name) };
+      : { ...this.metadata, ...serviceNameEchoMetadata(this.name) };
     if (this.#definition.announce !== false) {
       this.#registry.announce(this.name, this.instance, this.#port, 'ready');
     }
@@ -246,7 +250,7 @@ export class Service implements ColocatedService {
       const { broken } = this.#env;
       if (broken !== undefined) {
         this.log.warn({ error: `It is broken on purpose, for tests of drills: ${broken}` });
-        (await import('../faults/broken.ts')).breakService(scope, broken, () => this.address);
+        (await import('../faults/broken.ts')).injectDeliberateServiceBug(scope, broken, () => this.address);
       }
       await this.#definition.http?.(scope, context);
     });
@@ -271,7 +275,7 @@ export class Service implements ColocatedService {
       onDrain: (end) => this.#drainCallbacks.push(end),
       notificationRelay: colocation?.notificationRelay,
       acceptConnections: (magic, accept) => {
-        if (colocation !== undefined) throw customProtocolRefusal(this.name);
+        if (colocation !== undefined) throw customProtocolNoRegistryError(this.name);
         this.#acceptConnections(magic, this.#definition.allow?.connections, accept);
       },
       acceptWebSockets: (accept) =>
@@ -289,7 +293,7 @@ export class Service implements ColocatedService {
   ): Promise<void> {
     // Links would bypass the deliberate bugs of `--break`, which are Fastify hooks.
     if (this.#env.broken !== undefined) return;
-    const { LinkEndpoints } = await import('../links/link-endpoints.ts');
+    const { LinkRpcServer: LinkEndpoints } = await import('../links/link-endpoints.ts');
     // Gateways may forward over a link only if nothing wraps `http`, because a wrapper may add hooks and
     // routes that a client's request must not bypass.
     const takesForwarded =
@@ -306,7 +310,7 @@ export class Service implements ColocatedService {
     must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
-  #acceptConnections(magic: Uint8Array, callers: AllowedCallers | undefined, accept: AcceptSocket): void {
+  #acceptConnections(magic: Uint8Array, callers: AllowedCallers | undefined, accept: SocketAcceptor): void {
     const { network } = this.#options.host;
     const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
     listener.speak(customProtocol({ magic, callers, accept, network, log: this.log }));

@@ -2,12 +2,12 @@ import { outsideRequestContext } from '../../../network/calls/serving/index.ts';
 import { checkServiceIdentity } from '../access/callers.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { serviceLogger } from '../logger.ts';
-import { checkRealHost } from '../port/open-port.ts';
+import { assertHostNotSimulated } from '../port/open-port.ts';
 import { parseEnvironment } from '../settings/environment.ts';
 import { readVariables } from '../settings/variables.ts';
 import type { ColocatedService, Colocation } from './colocation.ts';
 import type { RunningService, StartOptions } from './running.ts';
-import { Service, type ServiceOptions } from './service.ts';
+import { ServiceRuntime, type ServiceRuntimeOptions } from './service.ts';
 
 /**
  * Starts a service inside this process, and resolves when it listens and is ready. Throws a HoldfastError if
@@ -17,7 +17,7 @@ export async function startService(
   definition: ServiceDefinition,
   options: StartOptions,
 ): Promise<RunningService> {
-  checkRealHost(options.host);
+  assertHostNotSimulated(options.host);
   // The service outlives a request that starts it, so it must not inherit its trace or its deadline.
   return outsideRequestContext(start, definition, options);
 }
@@ -31,13 +31,16 @@ export function startColocated(
   return outsideRequestContext(start, definition, { ...options, colocation });
 }
 
-async function start(definition: ServiceDefinition, options: ServiceOptions): Promise<Service> {
+async function start(
+  definition: ServiceDefinition,
+  options: ServiceRuntimeOptions,
+): Promise<ServiceRuntime> {
   const config = readVariables(definition.env ?? {}, options.env ?? {});
   const env = parseEnvironment(options.env ?? {}, options.listenOn);
   checkServiceIdentity(definition);
 
   const log = options.log ?? serviceLogger(definition, options.host, env);
-  const service = new Service(definition, options, env, log);
+  const service = new ServiceRuntime(definition, options, env, log);
   await service.start(config);
   return service;
 }

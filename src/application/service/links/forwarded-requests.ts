@@ -1,13 +1,18 @@
 import { ignore } from '../../../foundation/std/index.ts';
 import type { LinkStream, StreamHandlers } from '../../../network/link/index.ts';
-import { dateLine, type RawRequest, rawRequestParser, responseStatusLines } from '../http/raw-http.ts';
+import {
+  httpDateHeaderLine,
+  type RawRequest,
+  rawRequestParser,
+  responseStatusLines,
+} from '../http/raw-http.ts';
 import { EndpointRouter } from '../requests/endpoint-router.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from '../requests/endpoints.ts';
 import type { ServedRequest } from '../requests/served-request.ts';
-import type { PortContext } from '../requests/serving.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
 import type { LinkDrainBarrier } from './link-delivery.ts';
 
-interface LinkServing extends PortContext {
+interface LinkServing extends ProtocolServerContext {
   readonly delivery: LinkDrainBarrier;
 }
 
@@ -15,7 +20,7 @@ interface LinkServing extends PortContext {
 const pieceBytes = 256 * 1024;
 
 /** Ends a stream without a response, which tells the gateway to send its request over HTTP. */
-export function refuseForwarded(stream: LinkStream): StreamHandlers {
+export function refuseForwardedRequest(stream: LinkStream): StreamHandlers {
   stream.end();
   return { data: ignore, closed: ignore };
 }
@@ -35,15 +40,16 @@ export class ForwardedRequestServer {
   accept(bytes: Buffer, stream: LinkStream, socket: EndpointRequest['socket']): StreamHandlers {
     const { intake, limits, delivery } = this.#serving;
     const raw = this.#parse(bytes);
-    if (raw === undefined || raw.target.length > limits.pathPartCharsMax) return refuseForwarded(stream);
+    if (raw === undefined || raw.target.length > limits.pathPartCharsMax)
+      return refuseForwardedRequest(stream);
 
     const routed = this.#router.route(raw, socket);
-    if (routed === undefined || intake.isPaused) return refuseForwarded(stream);
+    if (routed === undefined || intake.isPaused) return refuseForwardedRequest(stream);
 
     const { method, target, headers } = raw;
     const response = new StreamResponse(raw, stream, delivery);
     const served = intake.admit({ method, target, headers, route: routed.endpoint.path }, response);
-    if (served === undefined) return refuseForwarded(stream);
+    if (served === undefined) return refuseForwardedRequest(stream);
 
     response.serve(served, routed.endpoint, routed.request);
     return response;
@@ -105,7 +111,7 @@ class StreamResponse implements StreamHandlers {
 
 /** Returns the headers and the body, as the app would send them. */
 function textOf({ status, headers, body }: EndpointResponse): string {
-  let lines = headers?.date === undefined ? dateLine() : '';
+  let lines = headers?.date === undefined ? httpDateHeaderLine() : '';
   for (const [name, values] of Object.entries(headers ?? {})) {
     for (const value of [values].flat()) lines += `${name}: ${value}\r\n`;
   }

@@ -1,16 +1,16 @@
 import { after } from '../../../foundation/host/index.ts';
-import { linkKinds } from '../../../network/calls/serving/index.ts';
+import { linkMessageKinds } from '../../../network/calls/serving/index.ts';
 import type { Link, RequestOutcome } from '../../../network/link/index.ts';
-import type { PortContext } from '../requests/serving.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
 
 const busyRetryMs = 20;
 
 /** Lets a drain wait until callers have read their responses, which closing their links could destroy. */
 export class LinkDrainBarrier {
-  readonly #serving: PortContext;
+  readonly #serving: ProtocolServerContext;
   readonly #respondedAtMs = new WeakMap<Link, number>();
 
-  constructor(serving: PortContext) {
+  constructor(serving: ProtocolServerContext) {
     this.#serving = serving;
   }
 
@@ -33,7 +33,7 @@ export class LinkDrainBarrier {
     const dueMs = (this.#respondedAtMs.get(link) ?? Number.NEGATIVE_INFINITY) + limits.drainTimeoutMs;
     const timeoutMs = Math.max(limits.lingerMs, dueMs - host.clock.nowMs());
     const { kind } = await new Promise<RequestOutcome>((resolve) =>
-      link.request(linkKinds.barrier, new Uint8Array(0), timeoutMs, resolve),
+      link.request(linkMessageKinds.barrier, new Uint8Array(0), timeoutMs, resolve),
     );
     if (kind !== 'busy') return kind !== 'timeout';
     await after(host.clock, busyRetryMs);

@@ -12,12 +12,12 @@ import {
 import { withPeerIdentity } from '../../../foundation/tls/index.ts';
 import {
   attemptHeader,
-  callLinkLimits,
   encodeResponse,
-  forwardMetadata,
-  type LinkRequestLines,
-  linkKinds,
-  linkMetadata,
+  forwardingSupportMetadata,
+  type LinkRequestFields,
+  linkMessageKinds,
+  linkSupportMetadata,
+  rpcLinkLimits,
   timeoutHeader,
   tooLargeStatus,
 } from '../../../network/calls/serving/index.ts';
@@ -32,11 +32,11 @@ import {
 import { callerCheck } from '../access/callers.ts';
 import { parseQueryString, pathParametersOf, prototypeKeyPattern } from '../requests/endpoint-router.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from '../requests/endpoints.ts';
-import type { PortContext } from '../requests/serving.ts';
-import { ForwardedRequestServer, refuseForwarded } from './forwarded-requests.ts';
+import type { ProtocolServerContext } from '../requests/serving.ts';
+import { ForwardedRequestServer, refuseForwardedRequest } from './forwarded-requests.ts';
 import { LinkDrainBarrier } from './link-delivery.ts';
 
-export interface LinkEndpointsOptions extends PortContext {
+export interface LinkRpcServerOptions extends ProtocolServerContext {
   readonly clusterKey: string | undefined;
   /** Whether gateways may forward their clients' requests. */
   readonly takesForwarded: boolean;
@@ -50,11 +50,11 @@ const typedHeaders = { accept: envelopeType };
  * refused without being executed, and the caller resends it over HTTP, so that error responses are produced
  * in one place.
  */
-export class LinkEndpoints {
+export class LinkRpcServer {
   readonly magic = linkMagic;
   /** The registry metadata that advertises link support. It is set once the endpoints have started. */
-  metadata: typeof linkMetadata | undefined;
-  readonly #options: LinkEndpointsOptions;
+  metadata: typeof linkSupportMetadata | undefined;
+  readonly #options: LinkRpcServerOptions;
   readonly #routes: ReadonlyMap<string, Endpoint>;
   /**
    * Links are kept separately for each calling service, so that one caller cannot displace another's link.
@@ -67,7 +67,7 @@ export class LinkEndpoints {
   #registered: { readonly address: string; readonly session: string } | undefined;
   #isDraining = false;
 
-  constructor(endpoints: readonly Endpoint[], options: LinkEndpointsOptions) {
+  constructor(endpoints: readonly Endpoint[], options: LinkRpcServerOptions) {
     this.#options = options;
     const delivery = new LinkDrainBarrier(options);
     this.#delivery = delivery;
@@ -84,7 +84,7 @@ export class LinkEndpoints {
     const address = authorityOf(registered);
     const takesOnlyLocal = registered.port === 0;
     if (!takesOnlyLocal && readAddress(address) === undefined) return;
-    this.metadata = { ...linkMetadata, ...(this.#forwarded && forwardMetadata) };
+    this.metadata = { ...linkSupportMetadata, ...(this.#forwarded && forwardingSupportMetadata) };
     this.#registered = { address, session };
   }
 
@@ -101,11 +101,12 @@ export class LinkEndpoints {
 
     const socket = identified({});
     const request = (link: Link, kind: number, payload: Uint8Array, reply: Reply): void => {
-      if (kind !== linkKinds.call || !this.#admit(link, payload, reply, socket)) reply.refuse('Use HTTP.');
+      if (kind !== linkMessageKinds.call || !this.#admit(link, payload, reply, socket))
+        reply.refuse('Use HTTP.');
     };
     const listener = { up: ignore, down: ignore, message: ignore, request, stream: this.#acceptStream };
     const address = local?.authority ?? registered.address;
-    const options = { host, ...registered, address, clusterKey, listener, limits: callLinkLimits };
+    const options = { host, ...registered, address, clusterKey, listener, limits: rpcLinkLimits };
     const key = local?.authority ?? caller;
     const links = this.#links.get(key) ?? new Links(options);
     this.#links.set(key, links);
@@ -119,7 +120,7 @@ export class LinkEndpoints {
   drain(): void {
     this.#isDraining = true;
     for (const links of this.#links.values())
-      for (const link of links.links()) link.send(linkKinds.goAway, new Uint8Array(0));
+      for (const link of links.links()) link.send(linkMessageKinds.goAway, new Uint8Array(0));
   }
 
   /** Resolves when the callers have read all responses, or have had enough time for it. */
@@ -142,8 +143,8 @@ export class LinkEndpoints {
     stream: LinkStream,
   ): StreamHandlers | undefined => {
     const socket = link.handlers && this.#sockets.get(link.handlers);
-    if (kind !== linkKinds.forward || this.#forwarded === undefined) return undefined;
-    if (this.#isDraining || socket === undefined) return refuseForwarded(stream);
+    if (kind !== linkMessageKinds.forward || this.#forwarded === undefined) return undefined;
+    if (this.#isDraining || socket === undefined) return refuseForwardedRequest(stream);
     return this.#forwarded.accept(Buffer.from(buffer, byteOffset, byteLength), stream, socket);
   };
 
@@ -156,7 +157,7 @@ export class LinkEndpoints {
     const { host, limits, intake } = this.#options;
     if (this.#isDraining || intake.isPaused || byteLength > limits.bodyBytesMax) return false;
 
-    const lines = Buffer.from(buffer, byteOffset, byteLength).toString().split('\n') as LinkRequestLines;
+    const lines = Buffer.from(buffer, byteOffset, byteLength).toString().split('\n') as LinkRequestFields;
     const [route, target, timeoutMs, attempt, traceparent, tracestate] = lines;
     const endpoint = this.#routes.get(route);
     const isComplete = lines.length === 8 || lines.length === 9;
@@ -192,7 +193,7 @@ export class LinkEndpoints {
 
   #parse(
     { path: template }: Endpoint,
-    lines: LinkRequestLines,
+    lines: LinkRequestFields,
     socket: object,
   ): EndpointRequest | undefined {
     const [, target, , , , , user, json, key] = lines;
@@ -223,7 +224,7 @@ function encoded({ status, headers = {}, body }: EndpointResponse): Buffer {
   const head = isShort ? (retryAfter === undefined ? undefined : Number(retryAfter)) : headers;
 
   const bytes = encodeResponse(status, JSON.stringify(body) ?? '', head);
-  return bytes.length <= callLinkLimits.payloadBytesMax ? bytes : encodeResponse(tooLargeStatus, '');
+  return bytes.length <= rpcLinkLimits.payloadBytesMax ? bytes : encodeResponse(tooLargeStatus, '');
 }
 
 /** Adds the check of the caller, which over HTTP is part of the route's guard. */

@@ -16,19 +16,23 @@ export function upstreamNamesOf(upstreams: Upstreams): readonly string[] {
 }
 
 /** GET `/_holdfast/calls?service=echo-a`: what this process knows and decides about the services it calls. */
-export const callsPath = `${internalPrefix}calls`;
+export const upstreamStatusPath = `${internalPrefix}calls`;
 
-export function addCallsRoute(
+export function addUpstreamStatusRoute(
   app: FastifyInstance,
   all: readonly Calls[],
   requireKey: onRequestHookHandler,
 ): void {
-  app.get<{ Querystring: { service?: unknown } }>(callsPath, { onRequest: requireKey }, (request) => {
-    const { service } = request.query;
-    if (service === undefined) return { upstreams: all.flatMap((calls) => calls.explain()) };
-    if (typeof service === 'string') return { upstreams: all.flatMap((calls) => calls.explain(service)) };
-    throw new HoldfastError('invalid_argument', 'Name one service: ?service=echo-a');
-  });
+  app.get<{ Querystring: { service?: unknown } }>(
+    upstreamStatusPath,
+    { onRequest: requireKey },
+    (request) => {
+      const { service } = request.query;
+      if (service === undefined) return { upstreams: all.flatMap((calls) => calls.explain()) };
+      if (typeof service === 'string') return { upstreams: all.flatMap((calls) => calls.explain(service)) };
+      throw new HoldfastError('invalid_argument', 'Name one service: ?service=echo-a');
+    },
+  );
 }
 
 /** Logs state changes of upstream instances. */

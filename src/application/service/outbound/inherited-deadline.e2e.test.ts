@@ -4,10 +4,10 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createCalls, fixedDiscovery, instanceAt, timeoutHeader } from '../../../network/calls/index.ts';
 import { grpcService } from '../../../network/grpc/index.ts';
-import { textService } from '../../../network/grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../../network/grpc/testing/index.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
 
-const desc = textService('test.Work', [{ name: 'Do' }]);
+const desc = stringGrpcServiceDescriptor('test.Work', [{ name: 'Do' }]);
 const deadlineMs = 400;
 
 /** Sends a request with a deadline to a handler that makes a call, and returns that call's result. */

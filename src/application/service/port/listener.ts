@@ -10,7 +10,7 @@ import { ConnectionTracker, type ConnectionTrackerOptions } from './connections.
 import { readFirstBytes, startsWithBytes } from './first-bytes.ts';
 import type { AcceptWebSocket, DirectRoutesPort, HttpFront, MakeFront } from './front.ts';
 import type { CustomProtocol } from './own-protocol.ts';
-import type { PortTls } from './port-tls.ts';
+import type { ListenerTlsTerminator } from './port-tls.ts';
 
 // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
 const { createServer } = process.getBuiltinModule('node:http');
@@ -26,7 +26,7 @@ export interface ListenerOptions extends ConnectionTrackerOptions {
   readonly isMisdirected?: ((headers: http.IncomingHttpHeaders) => boolean) | undefined;
   /** The request telemetry, for an `HttpFront` that serves the port. */
   readonly requests: RequestTelemetry | undefined;
-  readonly tls?: PortTls | undefined;
+  readonly tls?: ListenerTlsTerminator | undefined;
 }
 
 /**
@@ -219,7 +219,7 @@ export class PortListener {
   }
 
   /** `tls` is undefined for a connection that is already decrypted. */
-  #detectProtocol(socket: Socket, tls: PortTls | undefined): void {
+  #detectProtocol(socket: Socket, tls: ListenerTlsTerminator | undefined): void {
     this.#connections.add(socket);
     this.#undetectedCount += 1;
     const starts = this.#ownProtocol === undefined ? [preface] : [preface, this.#ownProtocol.magic];

@@ -54,7 +54,11 @@ function whyNot(cause: unknown, host: string, port: number): string {
   return texts[code] ?? `The service cannot listen on ${where}.`;
 }
 
-export function checkRealHost({ isSimulated }: { readonly isSimulated?: boolean | undefined }): void {
+export function assertHostNotSimulated({
+  isSimulated,
+}: {
+  readonly isSimulated?: boolean | undefined;
+}): void {
   if (isSimulated !== true) return;
   const text =
     'startService opens a real socket: on a simulated host, use simulate() of holdfast/simulate.';

@@ -12,18 +12,21 @@ export interface CustomProtocol {
   readonly take: (socket: Socket) => void;
 }
 
-export type AcceptWithCaller = (connection: Connection, caller: string | undefined) => ConnectionHandlers;
+export type CallerConnectionAcceptor = (
+  connection: Connection,
+  caller: string | undefined,
+) => ConnectionHandlers;
 
 /** Also gets the socket, to read its addresses. */
-export type AcceptSocket = (
-  ...args: [...Parameters<AcceptWithCaller>, socket: Socket]
+export type SocketAcceptor = (
+  ...args: [...Parameters<CallerConnectionAcceptor>, socket: Socket]
 ) => ConnectionHandlers;
 
 /** Hands the connections of the listed services to `accept`, and closes the others. */
 export function customProtocol(options: {
   readonly magic: Uint8Array;
   readonly callers: AllowedCallers | undefined;
-  readonly accept: AcceptSocket;
+  readonly accept: SocketAcceptor;
   readonly network: Network;
   readonly log: Logger;
 }): CustomProtocol {
@@ -51,7 +54,7 @@ export function customProtocol(options: {
  * A custom protocol connects instances that find each other through a registry, so it cannot work without
  * one.
  */
-export function customProtocolRefusal(service: string): HoldfastError {
+export function customProtocolNoRegistryError(service: string): HoldfastError {
   const text =
     `${service} uses acceptConnections, as replicas and an InvalidationSource do, and its instances cannot ` +
     'reach each other under holdfast serve. Run it with holdfast up or holdfast run.';

@@ -29,7 +29,7 @@ const recordBytesMax = 16_384;
 export type ConnectionAccess = 'member' | 'client' | 'probe';
 
 /** TLS on a service's port: which connections are decrypted with which certificate, and what each may use. */
-export class PortTls {
+export class ListenerTlsTerminator {
   readonly #isPublic: boolean;
   readonly #forMembers: TlsAcceptor | undefined;
   readonly #forClients: TlsAcceptor | undefined;
@@ -39,8 +39,14 @@ export class PortTls {
   readonly #metricsToken: string | undefined;
 
   /** Returns undefined for a port without TLS. Throws `invalid_argument` if a file is unusable. */
-  static open(definition: ServiceDefinition, env: ServiceEnvironment, log: Logger): PortTls | undefined {
-    return clusterTls() || definition.public?.tls ? new PortTls(definition, env, log) : undefined;
+  static open(
+    definition: ServiceDefinition,
+    env: ServiceEnvironment,
+    log: Logger,
+  ): ListenerTlsTerminator | undefined {
+    return clusterTls() || definition.public?.tls
+      ? new ListenerTlsTerminator(definition, env, log)
+      : undefined;
   }
 
   private constructor(definition: ServiceDefinition, env: ServiceEnvironment, log: Logger) {

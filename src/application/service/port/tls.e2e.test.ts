@@ -7,11 +7,11 @@ import { Agent, request } from 'undici';
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { fetchInCluster } from '../../../foundation/tls/index.ts';
-import { TestAuthority } from '../../../foundation/tls/testing/index.ts';
+import { TestCertificateAuthority } from '../../../foundation/tls/testing/index.ts';
 import { startUnderTest } from '../testing/index.ts';
 
-const authority = new TestAuthority();
-const stranger = new TestAuthority('other CA');
+const authority = new TestCertificateAuthority();
+const stranger = new TestCertificateAuthority('other CA');
 const yesterday = { notAfter: new Date(Date.now() - 86_400_000) };
 const magic = new TextEncoder().encode('OWN!');
 let mounts = 0;

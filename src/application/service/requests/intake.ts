@@ -6,11 +6,11 @@ import {
   ReplacedAttempts,
   type ResponseState,
 } from '../../../network/calls/serving/index.ts';
-import { PauseGate } from '../faults/faults.ts';
+import { PauseFaultGate } from '../faults/faults.ts';
 import { AbandonedHandlerTracker } from './abandoned.ts';
 import { AdmissionController } from './admission.ts';
 import { type RequestHead, type RequestSlot, ServedRequest } from './served-request.ts';
-import type { PortContext } from './serving.ts';
+import type { ProtocolServerContext } from './serving.ts';
 
 export const tooBusyMessage = 'The service is too busy: try again in a moment.';
 
@@ -21,14 +21,14 @@ const nothingWaits = (): void => {};
  * the excess, and gives each of the others the context from its headers.
  */
 export class RequestIntake {
-  readonly serving: PortContext;
+  readonly serving: ProtocolServerContext;
   /** The service's own name and, if it runs as a `command`, the name under which it is registered. */
   readonly names: readonly string[];
   /** The limit on requests in flight, which gRPC calls count towards too. */
   readonly admission: AdmissionController;
   readonly abandoned: AbandonedHandlerTracker;
   readonly replaced = new ReplacedAttempts();
-  readonly #pause: PauseGate;
+  readonly #pause: PauseFaultGate;
   #inFlight = 0;
   #idle: (() => void)[] = [];
 
@@ -41,13 +41,13 @@ export class RequestIntake {
     },
   };
 
-  constructor(names: readonly string[], parts: Omit<PortContext, 'intake'>) {
+  constructor(names: readonly string[], parts: Omit<ProtocolServerContext, 'intake'>) {
     const { host, limits } = parts;
     this.names = names;
     this.serving = { ...parts, intake: this };
     this.admission = new AdmissionController(limits.requestsInFlightMax);
     this.abandoned = new AbandonedHandlerTracker(host.clock, limits.abandonedKeptMs);
-    this.#pause = new PauseGate(host.faults);
+    this.#pause = new PauseFaultGate(host.faults);
   }
 
   /** Requests being handled, also those whose caller has left. */

@@ -9,7 +9,7 @@ import {
   wantsEnvelope,
 } from '../errors.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from './endpoints.ts';
-import type { PortContext } from './serving.ts';
+import type { ProtocolServerContext } from './serving.ts';
 
 /** What a transport knows of a request when it arrives. */
 export interface RequestHead {
@@ -46,14 +46,14 @@ export class ServedRequest {
   route: string | undefined;
   /** When the response was sent or an event stream began, if that was before the request ended. */
   sentAtMs: number | undefined;
-  readonly #serving: PortContext;
+  readonly #serving: ProtocolServerContext;
   readonly #head: RequestHead;
   readonly #slot: RequestSlot;
   readonly #startedAtMs: number;
   #hasEnded = false;
   #bug: { readonly error: AssertionFailure; readonly timer: Timer } | undefined;
 
-  constructor(serving: PortContext, head: RequestHead, context: CallContext, slot: RequestSlot) {
+  constructor(serving: ProtocolServerContext, head: RequestHead, context: CallContext, slot: RequestSlot) {
     this.context = context;
     this.route = head.route;
     this.#serving = serving;
@@ -144,7 +144,7 @@ export class ServedRequest {
 export function errorResponseFor(
   { headers }: Pick<EndpointRequest, 'headers'>,
   failure: ErrorResponse,
-  { errorBody }: Pick<PortContext, 'errorBody'>,
+  { errorBody }: Pick<ProtocolServerContext, 'errorBody'>,
 ): EndpointResponse & { readonly headers: Record<string, string> } {
   const format = wantsEnvelope(headers) ? defaultErrorBody : errorBody;
   return { status: failure.status, headers: errorHeaders(failure), body: format(failure) };

@@ -7,7 +7,7 @@ import type { RequestTelemetry } from '../telemetry/requests.ts';
 import type { RequestIntake } from './intake.ts';
 
 /** What all protocols of a service's port share. */
-export interface PortContext {
+export interface ProtocolServerContext {
   readonly host: Host;
   readonly limits: ServiceLimits;
   readonly intake: RequestIntake;

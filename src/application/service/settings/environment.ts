@@ -1,8 +1,8 @@
 import {
-  adoptClusterKeys,
-  adoptKeyFile,
+  acceptSecondaryClusterKey,
   currentClusterKey,
   isClusterKey,
+  useClusterKeyFile,
 } from '../../../foundation/cluster-key/index.ts';
 import type { Breakage } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
@@ -74,8 +74,8 @@ export function parseEnvironment(variables: Variables, listenOn = loopback): Ser
   if (keys.secondary !== undefined && !variables.CLUSTER_KEY)
     problems.push('CLUSTER_KEY_SECONDARY needs CLUSTER_KEY, the key that is sent.');
   const key =
-    read('CLUSTER_KEY_FILE', (file) => adoptKeyFile(file, keys.key)) ??
-    adoptClusterKeys(keys.key, keys.secondary);
+    read('CLUSTER_KEY_FILE', (file) => useClusterKeyFile(file, keys.key)) ??
+    acceptSecondaryClusterKey(keys.key, keys.secondary);
   const environment: ServiceEnvironment = {
     port: read('PORT', parsePort),
     host: read('HOST', parseHost) ?? listenOn,

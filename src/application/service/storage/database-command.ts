@@ -58,7 +58,7 @@ async function reportOn(
 
   if (command === 'types') {
     if (declared.migrations.length === 0) return { kind: 'none' };
-    const { tableTypes } = await import('../../../storage/database/engines/index.ts');
+    const { generateTableTypes: tableTypes } = await import('../../../storage/database/engines/index.ts');
     const postgres = process.env.HOLDFAST_TYPES_POSTGRES || undefined;
     const fallback = process.env.DATABASE_URL?.trim() || undefined;
     return { kind: 'types', ...(await tableTypes(name, declared, { host, postgres, fallback })) };

@@ -72,7 +72,7 @@ export function callMetrics(meter: Meter): Observe<CallsEvent> {
 }
 
 /** Registers metrics of the upstreams' state, which are read at collection time. */
-export function watchUpstreams(meter: Meter, calls: Calls, clock: Clock): void {
+export function registerUpstreamMetrics(meter: Meter, calls: Calls, clock: Clock): void {
   const upstreams = explained(calls, clock);
   const ofService = (
     name: string,

@@ -20,7 +20,7 @@ export interface EndedRequest {
 }
 
 /** A gRPC call that has ended. */
-export interface EndedProcedure {
+export interface FinishedGrpcCall {
   readonly context?: CallContext | undefined;
   /** `package.Service/Method`, of those that are served. */
   readonly procedure: string;
@@ -30,7 +30,7 @@ export interface EndedProcedure {
 }
 
 /** A message from a persistent connection that has been handled. */
-export interface EndedMessage {
+export interface HandledMessageReport {
   readonly context: CallContext;
   readonly name: string;
   /** Monotonic, on this host's clock. */
@@ -107,7 +107,7 @@ export class RequestTelemetry {
     this.#http.of(methodName(method), undefined, status, httpErrorType(status)).record(0);
   }
 
-  procedureEnded({ context, procedure, status, durationMs }: EndedProcedure): void {
+  procedureEnded({ context, procedure, status, durationMs }: FinishedGrpcCall): void {
     const errorType = grpcErrorType(status);
     this.#grpc.of('grpc', procedure, grpcStatusName(status), errorType).record(durationMs / 1e3);
     const endedAtMs = this.#nowMs();
@@ -121,7 +121,7 @@ export class RequestTelemetry {
     tracing.add(context, { name: procedure, kind: 'server', endedAtMs, durationMs, errorType, attributes });
   }
 
-  messageEnded({ context, name, startedAtMs, isFailed }: EndedMessage): void {
+  messageEnded({ context, name, startedAtMs, isFailed }: HandledMessageReport): void {
     const errorType = isFailed ? 'failed' : undefined;
     const endedAtMs = this.#nowMs();
     const durationMs = endedAtMs - startedAtMs;

@@ -16,7 +16,7 @@ import type { Colocation } from '../lifecycle/colocation.ts';
 import { isAlwaysAnswered, metricsPath } from '../lifecycle/health.ts';
 import { logUpstreamChanges } from '../outbound/calls.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
-import { callMetrics, watchUpstreams } from './calls.ts';
+import { callMetrics, registerUpstreamMetrics } from './calls.ts';
 import { RequestTelemetry } from './requests.ts';
 import { RequestTracer } from './tracing.ts';
 
@@ -119,7 +119,7 @@ export class ServiceTelemetry {
     const { colocation } = this.#options;
     const standsForProcess = colocation === undefined || colocation.front !== undefined;
     if (standsForProcess) this.#runtime = watchRuntime(meter);
-    watchUpstreams(meter, calls, this.#options.host.clock);
+    registerUpstreamMetrics(meter, calls, this.#options.host.clock);
     const gauge = (name: string, description: string, read: () => number): void =>
       meter.gauge({ name, unit: '{request}', description }, [], (report) => report(read()));
     gauge('http.server.active_requests', 'Requests and gRPC calls that are being handled.', inFlight);

@@ -22,7 +22,7 @@ export interface Machine {
   readonly prefix: readonly string[];
 }
 
-export interface NetworkOptions {
+export interface NamespaceNetworkOptions {
   /** The folder for the Unix sockets. */
   readonly folder: string;
   readonly machines: number;
@@ -41,7 +41,7 @@ export class Network {
   readonly #switch: readonly string[];
 
   /** Creates the network. Throws an error that names any missing prerequisite. */
-  static async create({ folder, machines, port }: NetworkOptions): Promise<Network> {
+  static async create({ folder, machines, port }: NamespaceNetworkOptions): Promise<Network> {
     const missing = missingNamespacePrerequisites();
     if (missing !== undefined) throw new Error(missing);
     const holder = spawn('unshare', [...newUser, '--net', 'sh', '-c', 'echo held; exec cat']);

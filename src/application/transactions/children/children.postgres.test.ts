@@ -1,4 +1,4 @@
 import { newPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { childrenAcceptance } from './testing/acceptance.ts';
+import { defineChildSagaTests } from './testing/acceptance.ts';
 
-childrenAcceptance(newPostgres);
+defineChildSagaTests(newPostgres);

@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import { newSqlite } from '../../../storage/database/testing/index.ts';
 import { defineSaga } from '../index.ts';
 import { openTransactionFixture } from '../testing/stage.ts';
-import { childrenAcceptance } from './testing/acceptance.ts';
+import { defineChildSagaTests } from './testing/acceptance.ts';
 
-childrenAcceptance(newSqlite);
+defineChildSagaTests(newSqlite);
 
 it('names the mistakes in a step with children', () => {
   const saga = defineSaga('leaf').sleep('rest', 1);

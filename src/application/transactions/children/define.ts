@@ -50,7 +50,7 @@ export type SettledChild<Results> =
  * The options of an `each`, `repeat` or `child` step, without their type parameters. `child` is a loop with
  * one iteration.
  */
-export interface ChildrenPlan {
+export interface ChildSagaStepConfig {
   readonly saga: TransactionDefinition;
   readonly items?: (context: object) => unknown;
   readonly input?: (context: object) => unknown;
@@ -65,10 +65,14 @@ const ownOptions = {
   child: ['input'],
 } as const;
 
-export type ChildrenMethod = keyof typeof ownOptions;
+export type ChildSagaStepKind = keyof typeof ownOptions;
 
 /** Throws `invalid_argument` for a mistake. */
-export function checkChildrenPlan(subject: string, method: ChildrenMethod, plan: ChildrenPlan): void {
+export function checkChildSagaStepConfig(
+  subject: string,
+  method: ChildSagaStepKind,
+  plan: ChildSagaStepConfig,
+): void {
   const [unknown] = unknownOptions(subject, plan ?? {}, [
     'saga',
     ...ownOptions[method],

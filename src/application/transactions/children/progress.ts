@@ -11,7 +11,7 @@ import { limits } from '../limits.ts';
 import { readChildren, readChildSagaFamily } from './rows.ts';
 
 /** The details of a saga with those of some of its descendants. Each level shows fewer children. */
-export async function detailsWithChildren(
+export async function sagaDetailsWithChildren(
   log: TransactionLog,
   database: Queryable,
   record: TransactionRecord,
@@ -30,7 +30,7 @@ export async function detailsWithChildren(
     const family = await readChildSagaFamily(log, bookkeeping(database), familyId);
     const shown: TransactionDetails[] = [];
     for (const child of await readChildren(log, familyId, shownPositions(family, shownMax))) {
-      shown.push(await detailsWithChildren(log, database, child, Math.floor(shownMax / 3)));
+      shown.push(await sagaDetailsWithChildren(log, database, child, Math.floor(shownMax / 3)));
     }
     steps.push({ ...step, children: { ...countsOf(family), shown } });
   }

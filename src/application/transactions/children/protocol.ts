@@ -6,12 +6,12 @@
  */
 import { must } from '../../../foundation/std/index.ts';
 import {
-  abortParent,
-  cancelChild,
-  denyAbort,
+  abortParentSaga,
+  cancelChildSaga,
+  denyChildSagaAbort,
   hasIrreversibleEffect,
+  markWaitingForChildSagas,
   parentLinkOf,
-  waitForChildren,
 } from '../core/child.ts';
 import {
   type ChildSagaFamily,
@@ -29,7 +29,7 @@ import {
   releaseLeaseUntil,
   type TransactionRecord,
   transactionStateOf,
-  wake,
+  wakeTransaction,
 } from '../core/record.ts';
 import { isCancelling } from '../core/saga.ts';
 import type { SagaTree } from './tree.ts';
@@ -52,42 +52,42 @@ export async function handleChildRequest(tree: SagaTree, child: TransactionRecor
 }
 
 /** Lets a parent wait for its children, or for their compensation if it is aborted. */
-export async function parkUntilChildrenEnd(
+export async function suspendUntilChildSagasEnd(
   tree: SagaTree,
   parent: TransactionRecord,
   family: ChildSagaFamily,
 ): Promise<void> {
   tree.families.set(family.id, family);
-  waitForChildren(parent, family.id);
+  markWaitingForChildSagas(parent, family.id);
 
   if (isCancelling(parent)) {
     family.isStopped = true;
-    wake(parent, tree.nowMs);
+    wakeTransaction(parent, tree.nowMs);
   } else if (parent.decision === 'abort' && family.compensatedFrom === undefined) {
     family.isStopped = true;
     family.compensatedFrom = family.startedCount;
-    for (const child of await tree.childrenAt(family, family.active)) cancelChild(child, tree.nowMs);
+    for (const child of await tree.childrenAt(family, family.active)) cancelChildSaga(child, tree.nowMs);
   }
 }
 
 /**
  * Starts or compensates further children up to the concurrency limit, and wakes the parent when none is left.
  */
-export async function advanceChildren(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
+export async function advanceChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
   const starting = tree.isCompensating ? [] : takeChildrenToStart(family);
   for (const child of await tree.childrenAt(family, starting)) {
     // Permissions that are already certain to be granted are stored with the new child, so that it does not
     // have to request them.
     parentLinkOf(child).isPivotGranted = family.isIrreversible;
     parentLinkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
-    wake(child, tree.nowMs);
+    wakeTransaction(child, tree.nowMs);
   }
 
   for (const child of await tree.childrenAt(family, takeChildrenToCompensate(family)))
-    cancelChild(child, tree.nowMs);
+    cancelChildSaga(child, tree.nowMs);
 
   const isOver = family.isStopped ? hasCompensatedAllChildren(family) : hasRunAllChildren(family);
-  if (isOver) wake(await tree.parentOf(family), tree.nowMs);
+  if (isOver) wakeTransaction(await tree.parentOf(family), tree.nowMs);
 }
 
 async function answerPivot(
@@ -95,7 +95,7 @@ async function answerPivot(
   child: TransactionRecord,
   family: ChildSagaFamily,
 ): Promise<void> {
-  if (await stopIfAborted(tree, family)) return cancelChild(child, tree.nowMs);
+  if (await stopIfAborted(tree, family)) return cancelChildSaga(child, tree.nowMs);
 
   parentLinkOf(child).isPivotGranted = true;
   await setPin(tree, child, 'held');
@@ -115,7 +115,7 @@ async function stopIfAborted(tree: SagaTree, family: ChildSagaFamily): Promise<b
   if (!isAborted) return false;
 
   family.isStopped = true;
-  abortParent(parent, cancellationFailure, tree.nowMs);
+  abortParentSaga(parent, cancellationFailure, tree.nowMs);
   return true;
 }
 
@@ -133,7 +133,7 @@ async function answerAbort(
   }
 
   link.isAbortGranted = family.collectsFailures || (await abortUpwards(tree, child, child));
-  if (!link.isAbortGranted) denyAbort(child, tree.nowMs);
+  if (!link.isAbortGranted) denyChildSagaAbort(child, tree.nowMs);
 }
 
 /**
@@ -157,7 +157,7 @@ async function abortUpwards(
 
   family.isStopped = true;
   recordChildFailure(family, member.parent.position);
-  abortParent(parent, must(refuser.cause, 'the cause of an abort'), tree.nowMs);
+  abortParentSaga(parent, must(refuser.cause, 'the cause of an abort'), tree.nowMs);
   return true;
 }
 

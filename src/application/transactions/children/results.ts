@@ -3,11 +3,14 @@ import type { TransactionLog } from '../coordinator/log.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import type { StoredResult } from '../values.ts';
+import type { StoredStepResult } from '../values.ts';
 import { readChildren, splitIntoBatches } from './rows.ts';
 
 /** The results of a child's steps by name. `path` says where they stand in the parent's result. */
-export function resultOfChild({ steps }: TransactionRecord, path: readonly string[] = []): StoredResult {
+export function resultOfChild(
+  { steps }: TransactionRecord,
+  path: readonly string[] = [],
+): StoredStepResult {
   const results = steps.flatMap(({ name, result }) => (result === undefined ? [] : [[name, result]]));
   const lost = steps.flatMap(({ name, lost = [] }) =>
     lost.map(({ field, message }) => ({
@@ -18,7 +21,7 @@ export function resultOfChild({ steps }: TransactionRecord, path: readonly strin
   return { result: Object.fromEntries(results), ...(lost.length > 0 && { lost }) };
 }
 
-function settledResultOf(child: TransactionRecord, position: string): StoredResult {
+function settledResultOf(child: TransactionRecord, position: string): StoredStepResult {
   if (child.decision !== 'commit') return { result: { status: 'rejected', reason: child.cause } };
 
   const { result: value, lost } = resultOfChild(child, [position, 'value']);
@@ -29,7 +32,7 @@ function settledResultOf(child: TransactionRecord, position: string): StoredResu
 export async function resultsOfAllChildren(
   log: TransactionLog,
   family: ChildSagaFamily,
-): Promise<StoredResult> {
+): Promise<StoredStepResult> {
   const results: unknown[] = [];
   const lost: FieldProblem[] = [];
   let length = 0;

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
-import type { LogTableAccess } from '../coordinator/table.ts';
+import type { TransactionLogExecutor } from '../coordinator/table.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 
@@ -21,7 +21,7 @@ export const missingRowError = (what: string): HoldfastError =>
 
 export async function readChildSagaFamily(
   log: TransactionLog,
-  executor: LogTableAccess,
+  executor: TransactionLogExecutor,
   id: string,
 ): Promise<ChildSagaFamily> {
   const text = `SELECT data FROM ${log.familiesTable} WHERE id = ?`;

@@ -11,8 +11,8 @@ import { currentStep, type StepOutcome } from '../core/saga.ts';
 import { limits } from '../limits.ts';
 import { refuseUnstorableText } from '../unstorable-text.ts';
 import { toStorableValue } from '../values.ts';
-import type { ChildrenPlan } from './define.ts';
-import { parkUntilChildrenEnd } from './protocol.ts';
+import type { ChildSagaStepConfig } from './define.ts';
+import { suspendUntilChildSagasEnd } from './protocol.ts';
 import { resultOfChild, resultsOfAllChildren } from './results.ts';
 import { childIdOf, readChildren, readChildSagaFamily, rootIdOf, splitIntoBatches } from './rows.ts';
 import type { SagaTreeChange } from './tree-writer.ts';
@@ -21,7 +21,7 @@ interface ChildrenStepParts {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
   readonly parent: TransactionRecord;
-  readonly plan: ChildrenPlan;
+  readonly plan: ChildSagaStepConfig;
   /** The context of the step's functions. */
   readonly given: { readonly input: unknown };
   /** Calls those functions, and turns what they throw into an outcome. */
@@ -29,7 +29,7 @@ interface ChildrenStepParts {
 }
 
 /** One evaluation of a parent's step that has children. The parent holds no lease between evaluations. */
-export class ChildrenStep {
+export class ChildSagaStepRunner {
   readonly #parts: ChildrenStepParts;
 
   constructor(parts: ChildrenStepParts) {
@@ -48,7 +48,7 @@ export class ChildrenStep {
       ? hasCompensatedAllChildren(family)
       : hasRunAllChildren(family) && !family.isStopped;
     if (!isOver)
-      return async (tree, draft) => parkUntilChildrenEnd(tree, draft, await tree.family(familyId));
+      return async (tree, draft) => suspendUntilChildSagasEnd(tree, draft, await tree.family(familyId));
 
     if (isCompensating) return { type: family.hasAbandoned ? 'abandoned' : 'done' };
     if (plan.items !== undefined) return { type: 'done', ...(await resultsOfAllChildren(log, family)) };
@@ -98,7 +98,7 @@ export class ChildrenStep {
     return async (tree, draft) => {
       // A failover may have lost some of those statements.
       await tree.checkStored(firstIds);
-      await parkUntilChildrenEnd(tree, draft, {
+      await suspendUntilChildSagasEnd(tree, draft, {
         ...structuredClone(family),
         total: family.total + children.length,
       });

@@ -3,9 +3,9 @@ import { RowBatcher } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
 import type { TransactionRecord } from '../core/record.ts';
-import { advanceChildren } from './protocol.ts';
+import { advanceChildSagas } from './protocol.ts';
 import { rootIdOf } from './rows.ts';
-import { type ChangedRecord, SagaTree } from './tree.ts';
+import { type ChangedTransactionRecord, SagaTree } from './tree.ts';
 
 /**
  * Changes a saga together with its ancestors and descendants. It runs again if the database transaction is
@@ -69,7 +69,7 @@ export class SagaTreeWriter {
       const tree = await SagaTree.lock(log, bookkeeping(tx), rootId, () => context.host.clock.wallMs());
       await applyAll(tree, requests);
 
-      const changed: ChangedRecord[] = [...tree.records.values()];
+      const changed: ChangedTransactionRecord[] = [...tree.records.values()];
       const due = changed
         .map(({ draft }) => draft)
         .filter(({ dueMs, isLeased }) => !isLeased && dueMs === tree.nowMs);
@@ -94,5 +94,5 @@ async function applyAll(tree: SagaTree, requests: readonly TreeRequest[]): Promi
     if (isOwned) await change(tree, draft);
   }
 
-  for (const family of tree.families.values()) await advanceChildren(tree, family);
+  for (const family of tree.families.values()) await advanceChildSagas(tree, family);
 }

@@ -1,11 +1,19 @@
 import type { TransactionLog } from '../coordinator/log.ts';
-import { idInListSql, type LogTableAccess, type TransactionRecordTable } from '../coordinator/table.ts';
+import {
+  idInListSql,
+  type TransactionLogExecutor,
+  type TransactionRecordTable,
+} from '../coordinator/table.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
-import { nextVersionDraft, type TransactionRecord, type TransactionState } from '../core/record.ts';
+import {
+  draftNextTransactionVersion,
+  type TransactionRecord,
+  type TransactionState,
+} from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { childIdOf, missingRowError, readChildSagaFamily, splitIntoBatches } from './rows.ts';
 
-export interface ChangedRecord {
+export interface ChangedTransactionRecord {
   readonly before: TransactionRecord;
   readonly draft: TransactionRecord;
 }
@@ -17,17 +25,17 @@ export interface ChangedRecord {
  */
 export class SagaTree {
   readonly nowMs: number;
-  readonly records = new Map<string, ChangedRecord>();
+  readonly records = new Map<string, ChangedTransactionRecord>();
   readonly families = new Map<string, ChildSagaFamily>();
   /** Whether the root was cancelled or aborted, which its descendants may not know yet. */
   readonly isCompensating: boolean;
   readonly #log: TransactionLog;
-  readonly #tx: LogTableAccess;
+  readonly #tx: TransactionLogExecutor;
   readonly #rootId: string;
 
   static async lock(
     log: TransactionLog,
-    tx: LogTableAccess,
+    tx: TransactionLogExecutor,
     rootId: string,
     wallMs: () => number,
   ): Promise<SagaTree> {
@@ -39,7 +47,7 @@ export class SagaTree {
 
   private constructor(
     log: TransactionLog,
-    tx: LogTableAccess,
+    tx: TransactionLogExecutor,
     root: { readonly id: string; readonly state: TransactionState },
     nowMs: number,
   ) {
@@ -73,7 +81,7 @@ export class SagaTree {
     for (const [table, own] of Map.groupBy(unread, (id) => (id === this.#rootId ? roots : children))) {
       const condition = `${idInListSql(own)} ORDER BY id ${forUpdate(this.#log)}`;
       for (const before of await table.select(this.#tx, condition, own)) {
-        this.records.set(before.id, { before, draft: nextVersionDraft(before, this.nowMs) });
+        this.records.set(before.id, { before, draft: draftNextTransactionVersion(before, this.nowMs) });
       }
     }
 

@@ -4,10 +4,15 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { detailsWithChildren } from '../children/progress.ts';
-import { cancel, type OperatorResolution, type TransactionRecord, wake } from '../core/record.ts';
-import { applyResolution } from '../core/resolution.ts';
-import { mayStillCommit, storeSagaSignal } from '../core/saga.ts';
+import { sagaDetailsWithChildren } from '../children/progress.ts';
+import {
+  cancelTransactionRecord,
+  type OperatorResolution,
+  type TransactionRecord,
+  wakeTransaction,
+} from '../core/record.ts';
+import { applyOperatorResolution } from '../core/resolution.ts';
+import { mayAbortedSagaStillCommit, storeSagaSignal } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
@@ -16,11 +21,11 @@ import { toStorableValue } from '../values.ts';
 import {
   hashTransactionKey,
   newId,
-  type RecordChange,
   type TransactionLog,
+  type TransactionRecordMutator,
   transactionNotFoundError,
 } from './log.ts';
-import { OutcomeWaiters, type WaitOptions } from './outcomes.ts';
+import { TransactionOutcomeWaiters, type WaitOptions } from './outcomes.ts';
 import { claimTransaction, markFinalSteps, newTransactionRecord, storedStepNameOf } from './plan.ts';
 import { stepResultsOf } from './results.ts';
 import { TransactionScheduler } from './scheduler.ts';
@@ -73,7 +78,7 @@ export class TransactionCoordinator {
   readonly #context: ServiceContext;
   readonly #definitions: ReadonlyMap<string, TransactionDefinition>;
   readonly #scheduler: TransactionScheduler;
-  readonly #outcomes: OutcomeWaiters;
+  readonly #outcomes: TransactionOutcomeWaiters;
 
   constructor(
     context: ServiceContext,
@@ -84,7 +89,7 @@ export class TransactionCoordinator {
     this.log = log;
     this.#context = context;
     this.#definitions = definitions;
-    this.#outcomes = new OutcomeWaiters(context.host.clock, async (id) => {
+    this.#outcomes = new TransactionOutcomeWaiters(context.host.clock, async (id) => {
       const record = await log.get(id);
       await this.#scheduler.hasten(record);
       return record;
@@ -132,23 +137,23 @@ export class TransactionCoordinator {
           throw new HoldfastError('invalid_argument', `The transaction ${id} waits for no signal ${name}.`);
         });
       },
-      cancel: async (id, { tx } = {}) => this.#request(await get(id, tx), tx, cancel),
+      cancel: async (id, { tx } = {}) => this.#request(await get(id, tx), tx, cancelTransactionRecord),
       status: async (id) => this.details(await get(id)),
     };
   }
 
   details(record: TransactionRecord): Promise<TransactionDetails> {
-    return detailsWithChildren(this.log, this.#context.database, record);
+    return sagaDetailsWithChildren(this.log, this.#context.database, record);
   }
 
   async cancel(id: string): Promise<boolean> {
-    return this.#request(await this.log.get(id), undefined, cancel);
+    return this.#request(await this.log.get(id), undefined, cancelTransactionRecord);
   }
 
   /** Makes the next attempt at a failing step now. Returns false if no step is failing. */
   async retry(id: string): Promise<boolean> {
     return this.#request(await this.log.get(id), undefined, (draft, nowMs) => {
-      if (draft.failures > 0) wake(draft, nowMs);
+      if (draft.failures > 0) wakeTransaction(draft, nowMs);
       return draft.failures > 0;
     });
   }
@@ -156,7 +161,7 @@ export class TransactionCoordinator {
   /** Applies an operator's decision about a failing step. Rejects with `aborted` if it does not apply. */
   async resolve(id: string, decided: Omit<OperatorResolution, 'atMs'>): Promise<void> {
     await this.#request(await this.log.get(id), undefined, (draft, atMs) => {
-      const problem = applyResolution(draft, { ...decided, atMs });
+      const problem = applyOperatorResolution(draft, { ...decided, atMs });
       if (problem === undefined) return true;
       throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
     });
@@ -196,7 +201,7 @@ export class TransactionCoordinator {
     if (isRepeated && !isDeepStrictEqual(withSchemaDefaults(schema, stored.input), input)) {
       throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');
     }
-    if (isRepeated && stored.cause?.code === 'unavailable' && !mayStillCommit(stored)) {
+    if (isRepeated && stored.cause?.code === 'unavailable' && !mayAbortedSagaStillCommit(stored)) {
       return this.log.change(stored, spendKey, tx);
     }
 
@@ -209,10 +214,10 @@ export class TransactionCoordinator {
   async #request(
     known: TransactionRecord,
     tx: Transaction<AnyTables> | undefined,
-    request: (...args: Parameters<RecordChange>) => boolean,
+    request: (...args: Parameters<TransactionRecordMutator>) => boolean,
   ): Promise<boolean> {
     let isAccepted = false;
-    const change: RecordChange = (draft, nowMs) => {
+    const change: TransactionRecordMutator = (draft, nowMs) => {
       markFinalSteps(draft, this.#definitions.get(draft.name));
       isAccepted = request(draft, nowMs);
     };

@@ -9,17 +9,21 @@ import {
   sql,
 } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { nextVersionDraft, type TransactionRecord, type TransactionState } from '../core/record.ts';
+import {
+  draftNextTransactionVersion,
+  type TransactionRecord,
+  type TransactionState,
+} from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { childMigrations, coordinatorMigrations, tablePrefix } from '../schema.ts';
 import { isTransactionId } from '../wire.ts';
-import { idInListSql, type LogTableAccess, TransactionRecordTable } from './table.ts';
+import { idInListSql, type TransactionLogExecutor, TransactionRecordTable } from './table.ts';
 
 /**
  * Changes a mutable copy (draft) of a transaction record, or throws to leave the record as it is. It may be
  * applied again to a newer version.
  */
-export type RecordChange = (draft: TransactionRecord, nowMs: number) => void;
+export type TransactionRecordMutator = (draft: TransactionRecord, nowMs: number) => void;
 
 export const newId = ({ random }: Pick<Host, 'random'>): string =>
   Buffer.from(random.bytes(16)).toString('hex');
@@ -42,7 +46,7 @@ export class TransactionLog {
   readonly familiesTable: string;
   readonly #tables: readonly TransactionRecordTable[];
   readonly #database: Database<AnyTables>;
-  readonly #plain: LogTableAccess;
+  readonly #plain: TransactionLogExecutor;
   readonly #host: Host;
 
   static async open(context: ServiceContext, hasChildren: boolean): Promise<TransactionLog> {
@@ -93,7 +97,11 @@ export class TransactionLog {
   }
 
   /** Applies `change` to the newest version, starting from `known`, and returns what it has stored. */
-  async change(known: TransactionRecord, change: RecordChange, tx?: Queryable): Promise<TransactionRecord> {
+  async change(
+    known: TransactionRecord,
+    change: TransactionRecordMutator,
+    tx?: Queryable,
+  ): Promise<TransactionRecord> {
     const table = this.tableOf(known);
     let record: TransactionRecord | undefined = known;
 
@@ -112,7 +120,7 @@ export class TransactionLog {
    */
   async changeAtCommit(
     known: TransactionRecord,
-    change: RecordChange,
+    change: TransactionRecordMutator,
     tx: Queryable,
   ): Promise<TransactionRecord> {
     if (this.isSqlite) return this.change(known, change, tx);
@@ -204,8 +212,8 @@ export class TransactionLog {
     return true;
   }
 
-  #changed(record: TransactionRecord, change: RecordChange): TransactionRecord {
-    const draft = nextVersionDraft(record, Math.floor(this.#host.clock.wallMs()));
+  #changed(record: TransactionRecord, change: TransactionRecordMutator): TransactionRecord {
+    const draft = draftNextTransactionVersion(record, Math.floor(this.#host.clock.wallMs()));
     change(draft, draft.updatedMs);
     return draft;
   }

@@ -1,7 +1,7 @@
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import { describeLostFields } from '../values.ts';
+import { describeUnstoredResultFields } from '../values.ts';
 
 /** Logs what an operator should know about a stored change. `thrown` has the stack that the record lacks. */
 export function logTransactionChange(
@@ -14,7 +14,12 @@ export function logTransactionChange(
   const about = { transaction: id, name };
   for (const [index, { name: step, lost }] of steps.entries()) {
     if (lost === undefined || before.steps[index]?.lost !== undefined) continue;
-    log.warn({ status: 'result not stored', ...about, step, error: describeLostFields(step, lost) });
+    log.warn({
+      status: 'result not stored',
+      ...about,
+      step,
+      error: describeUnstoredResultFields(step, lost),
+    });
   }
   const isGivenUp = cause?.code === 'unavailable' || cause?.code === 'unknown';
   if (record.kind === 'saga' && isGivenUp && before.cause === undefined) {

@@ -15,7 +15,7 @@ import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import {
   DecisionInquiry,
-  type InquiryResponse,
+  type DecisionInquiryResponse,
   parseWireValue,
   StepResolution,
   transactionPaths,
@@ -128,7 +128,7 @@ function endpointsOf(coordinator: TransactionCoordinator, service: string): Endp
         throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
       },
     );
-  const decisions = async ({ body }: EndpointRequest): Promise<InquiryResponse> => {
+  const decisions = async ({ body }: EndpointRequest): Promise<DecisionInquiryResponse> => {
     const inquiry = parseWireValue(DecisionInquiry, body);
     if (inquiry.log !== log.id) {
       const text = `This instance of ${service} has another log: all must share one database.`;

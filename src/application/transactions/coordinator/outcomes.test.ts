@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OutcomeWaiters } from './outcomes.ts';
+import { TransactionOutcomeWaiters } from './outcomes.ts';
 
 const running = (version) => ({ id: 'a', kind: 'saga', version, steps: [] });
 const committed = { ...running(9), decision: 'commit', finishedMs: 1 };
@@ -13,7 +13,7 @@ function waitingCaller() {
   };
 
   const reads = [];
-  const waiters = new OutcomeWaiters({ nowMs: () => 0, setTimer }, async (id) => {
+  const waiters = new TransactionOutcomeWaiters({ nowMs: () => 0, setTimer }, async (id) => {
     reads.push(id);
     return committed;
   });

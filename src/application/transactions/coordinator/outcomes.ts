@@ -1,9 +1,9 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
-import { mayStillCommit } from '../core/saga.ts';
+import { mayAbortedSagaStillCommit } from '../core/saga.ts';
 import { TransactionError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { waitEndMs } from '../timing.ts';
+import { transactionWaitDeadlineMs } from '../timing.ts';
 
 export interface WaitOptions<Results> {
   /** Resolves as soon as this step of a saga is done. The saga continues. */
@@ -15,7 +15,7 @@ export interface WaitOptions<Results> {
 type ReadRecord = (id: string) => Promise<TransactionRecord>;
 
 /** Lets callers wait for transactions, whichever coordinator executes them. */
-export class OutcomeWaiters {
+export class TransactionOutcomeWaiters {
   readonly #clock: Clock;
   readonly #read: ReadRecord;
   readonly #listeners = new Map<string, Set<(record: TransactionRecord) => void>>();
@@ -41,7 +41,7 @@ export class OutcomeWaiters {
     const { until, timeoutMs } = options;
     const clock = this.#clock;
     const endMs = Math.min(
-      waitEndMs(clock, timeoutMs ?? limits.outcomeWaitMs),
+      transactionWaitDeadlineMs(clock, timeoutMs ?? limits.outcomeWaitMs),
       clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY),
     );
 
@@ -56,7 +56,7 @@ export class OutcomeWaiters {
     };
 
     const record = isReady(known) ? known : await this.#watch(known, isReady, endMs);
-    if (record.cause !== undefined && !mayStillCommit(record))
+    if (record.cause !== undefined && !mayAbortedSagaStillCommit(record))
       throw new TransactionError(record.id, record.cause);
 
     const isFarEnough = record.decision === undefined && isReached(record);

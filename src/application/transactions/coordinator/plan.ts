@@ -5,9 +5,9 @@ import type { TransactionRecord } from '../core/record.ts';
 import { applyStepOutcome, currentStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
 import { resumeTwoPhaseRecord as resumeTwoPhase } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { cloneJson, hasDates, stepResultsOf, storedStepResults } from './results.ts';
+import { cloneJson, stepResultsOf, storedStepResults, transactionHasDateFields } from './results.ts';
 
-export const stepNamed = (
+export const findStepDefinition = (
   definition: TransactionDefinition | undefined,
   name: string | undefined,
 ): StepDefinition | undefined => definition?.steps.find((step) => step.name === name);
@@ -60,7 +60,7 @@ export function markFinalSteps(
   for (const step of draft.steps.toReversed()) {
     const isCode = step.kind === 'step' || step.kind === 'local';
     isFinal &&= isCode
-      ? stepNamed(definition, step.name)?.compensate === undefined
+      ? findStepDefinition(definition, step.name)?.compensate === undefined
       : step.kind === 'remote' && step === draft.steps.at(-1);
     if (isFinal) step.isFinal = true;
     else if (definition !== undefined && step.isFinal === true) step.isFinal = false;
@@ -68,7 +68,11 @@ export function markFinalSteps(
 }
 
 /** Takes the lease, with a new fencing token. */
-export function claimTransaction(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
+export function claimTransaction(
+  draft: TransactionRecord,
+  nowMs: number,
+  plan: TransactionDefinitionContext,
+): void {
   draft.epoch += 1;
   markFinalSteps(draft, plan.definition);
 
@@ -79,25 +83,29 @@ export function claimTransaction(draft: TransactionRecord, nowMs: number, plan: 
     : withSchemaDefaults(plan.definition?.schema, transactionInputOf(draft));
   if (input !== draft.input) draft.inputWithDefaults = input;
 
-  const attemptsMax = stepNamed(plan.definition, currentStep(draft)?.name)?.attemptsMax;
+  const attemptsMax = findStepDefinition(plan.definition, currentStep(draft)?.name)?.attemptsMax;
   if (draft.kind === 'saga') resumeSaga(draft, nowMs, attemptsMax);
   else resumeTwoPhase(draft, nowMs);
   skipExcludedSteps(draft, nowMs, plan);
 }
 
-export interface DefinitionContext {
+export interface TransactionDefinitionContext {
   readonly context: ServiceContext;
   readonly definition: TransactionDefinition | undefined;
 }
 
 /** Skips steps before an attempt at them is stored, so that a crash cannot make them look attempted. */
-export function skipExcludedSteps(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
+export function skipExcludedSteps(
+  draft: TransactionRecord,
+  nowMs: number,
+  plan: TransactionDefinitionContext,
+): void {
   const { definition } = plan;
   while (draft.isLeased && draft.decision === undefined && draft.parent?.request === undefined) {
     const step = currentStep(draft);
-    const defined = stepNamed(definition, step?.name);
+    const defined = findStepDefinition(definition, step?.name);
     if (step?.attempts !== 1 || defined?.when === undefined) return;
-    if (definition && hasDates(definition)) return;
+    if (definition && transactionHasDateFields(definition)) return;
 
     try {
       const values = {
@@ -116,25 +124,25 @@ export function skipExcludedSteps(draft: TransactionRecord, nowMs: number, plan:
 
 /** The context of a step's functions. */
 export async function stepContextOf(
-  plan: DefinitionContext,
+  plan: TransactionDefinitionContext,
   record: TransactionRecord,
   step: string,
-): Promise<StepValues> {
+): Promise<SagaInputAndResults> {
   const input = await decodeOutput(plan.definition?.schema, cloneJson(transactionInputOf(record)));
   return contextWith(plan, record, step, { input, results: await stepResultsOf(plan.definition, record) });
 }
 
-export interface StepValues {
+export interface SagaInputAndResults {
   readonly input: unknown;
   readonly results: Record<string, unknown>;
 }
 
 function contextWith(
-  { context }: DefinitionContext,
+  { context }: TransactionDefinitionContext,
   { id }: TransactionRecord,
   step: string,
-  { input, results }: StepValues,
-): StepValues {
+  { input, results }: SagaInputAndResults,
+): SagaInputAndResults {
   const given = { ...context, input, results, transactionId: id, stepKey: `${id}:${step}` };
   return given;
 }

@@ -51,10 +51,11 @@ export async function stepResultsOf(
  * Restoring dates is asynchronous, so the `when` conditions of a saga with dates are evaluated only when the
  * step runs.
  */
-export function hasDates(definition: TransactionDefinition): boolean {
+export function transactionHasDateFields(definition: TransactionDefinition): boolean {
   const schemas = [definition.schema, ...definition.steps.map(({ result, payload }) => result ?? payload)];
   return (
-    schemas.some((schema) => 'keepsDates' in Object(schema)) || childSagasOf(definition).some(hasDates)
+    schemas.some((schema) => 'keepsDates' in Object(schema)) ||
+    childSagasOf(definition).some(transactionHasDateFields)
   );
 }
 

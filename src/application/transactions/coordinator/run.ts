@@ -2,20 +2,20 @@ import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import { retryAfterMsOf, retryDelayMs, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import type { ChildrenPlan } from '../children/define.ts';
+import type { ChildSagaStepConfig } from '../children/define.ts';
 import { handleChildRequest } from '../children/protocol.ts';
-import { ChildrenStep } from '../children/step.ts';
+import { ChildSagaStepRunner } from '../children/step.ts';
 import type { SagaTreeChange, SagaTreeWriter } from '../children/tree-writer.ts';
 import type { ParticipantPhase } from '../core/participation.ts';
-import { lease, type TransactionRecord } from '../core/record.ts';
+import { leaseTransaction, type TransactionRecord } from '../core/record.ts';
 import {
   advanceSaga,
   applyStepOutcome,
+  canStepRefusalAbortSaga,
   currentStep,
   hasStepBegun,
   isCancelling,
-  mayRefuse,
-  mayStillCommit,
+  mayAbortedSagaStillCommit,
   postponeAttempt,
   type StepOutcome,
   withdrawAttempt,
@@ -27,16 +27,16 @@ import {
   uninformedParticipants,
 } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { deliveryFromError, errorText, outcomeOfError, usageError } from '../errors.ts';
+import { deliveryStatusFromError, errorText, stepOutcomeFromError, usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { storableResult, toStorableValue } from '../values.ts';
+import { toStorableStepResult, toStorableValue } from '../values.ts';
 import { postInternalRequest, type StepRequest, type StepResponse, transactionPaths } from '../wire.ts';
-import type { RecordChange, TransactionLog } from './log.ts';
+import type { TransactionLog, TransactionRecordMutator } from './log.ts';
 import {
-  type StepValues,
+  findStepDefinition,
+  type SagaInputAndResults,
   skipExcludedSteps,
   stepContextOf,
-  stepNamed,
   transactionInputOf,
 } from './plan.ts';
 import { stepResultOf } from './results.ts';
@@ -59,9 +59,9 @@ export class FencedError extends Error {}
 class Cancelled extends Error {}
 
 /** After another writer's change, the step runs again under a renewed lease, unless it was cancelled. */
-const resumeAfterChange: RecordChange = (draft, nowMs) => {
+const resumeAfterChange: TransactionRecordMutator = (draft, nowMs) => {
   if (isCancelling(draft)) advanceSaga(draft, nowMs);
-  else lease(draft, nowMs);
+  else leaseTransaction(draft, nowMs);
 };
 
 const timeoutError = (timeoutMs: number): HoldfastError =>
@@ -123,10 +123,10 @@ export class TransactionRun {
     const isIrreversible = step.pivot === true || current.isFinal === true;
     const failed = (error: unknown): StepOutcome => {
       this.#thrown = error;
-      return outcomeOfError(error, step, isIrreversible);
+      return stepOutcomeFromError(error, step, isIrreversible);
     };
 
-    let given: StepValues;
+    let given: SagaInputAndResults;
     try {
       given = await this.#contextOf(name);
       const maySkip = decision === undefined && !hasStepBegun(current);
@@ -150,7 +150,7 @@ export class TransactionRun {
     const invoke = async (context: object): Promise<StepOutcome> => {
       const returned = await code(context);
       if (decision !== undefined) return { type: 'done' };
-      return { type: 'done', ...(await storableResult(step.result, returned)) };
+      return { type: 'done', ...(await toStorableStepResult(step.result, returned)) };
     };
     if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
 
@@ -159,8 +159,8 @@ export class TransactionRun {
   }
 
   #runChildren(
-    plan: ChildrenPlan,
-    given: StepValues,
+    plan: ChildSagaStepConfig,
+    given: SagaInputAndResults,
     failed: (error: unknown) => StepOutcome,
   ): Promise<StepOutcome | SagaTreeChange> {
     const { context, log } = this.#parts;
@@ -170,7 +170,7 @@ export class TransactionRun {
       return isInTime ? result : failed(timeoutError(limits.stepTimeoutMs));
     };
 
-    const step = new ChildrenStep({ context, log, parent: this.#record, plan, given, evaluate });
+    const step = new ChildSagaStepRunner({ context, log, parent: this.#record, plan, given, evaluate });
     return this.#renewing(step.attempt());
   }
 
@@ -311,8 +311,8 @@ export class TransactionRun {
         phase,
         action: step.action ?? name,
         input: await toStorableValue(undefined, input, `The input of ${name}`),
-        ...(record.kind === 'saga' && mayStillCommit(record) && { mayKeep: true }),
-        mayRefuse: mayRefuse(record),
+        ...(record.kind === 'saga' && mayAbortedSagaStillCommit(record) && { mayKeep: true }),
+        mayRefuse: canStepRefusalAbortSaga(record),
       };
 
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
@@ -324,12 +324,12 @@ export class TransactionRun {
       });
     } catch (error) {
       this.#thrown = error;
-      const mayHaveArrived = isSent && deliveryFromError(error) !== 'unsent';
+      const mayHaveArrived = isSent && deliveryStatusFromError(error) !== 'unsent';
       return { type: 'failed', error: errorText(error), reach: mayHaveArrived ? 'cut off' : undefined };
     }
   }
 
-  async #contextOf(step: string): Promise<StepValues> {
+  async #contextOf(step: string): Promise<SagaInputAndResults> {
     const { id, decision, cause } = this.#record;
     const plan = { context: this.#parts.context, definition: this.#definition };
     const given = await stepContextOf(plan, this.#record, step);
@@ -340,7 +340,7 @@ export class TransactionRun {
   }
 
   #stepNamed(name: string | undefined): StepDefinition | undefined {
-    return stepNamed(this.#definition, name);
+    return findStepDefinition(this.#definition, name);
   }
 
   #missing(step: string): string {
@@ -353,16 +353,16 @@ export class TransactionRun {
     const endMs = clock.nowMs() + (timeout?.ms ?? Number.POSITIVE_INFINITY);
     while (!(await settlesWithin(clock, work, Math.min(limits.leaseRenewalMs, endMs - clock.nowMs())))) {
       if (timeout !== undefined && clock.nowMs() >= endMs) return timeout.value();
-      await this.#store(lease);
+      await this.#store(leaseTransaction);
     }
     return work;
   }
 
-  async #store(change: RecordChange): Promise<void> {
+  async #store(change: TransactionRecordMutator): Promise<void> {
     this.#adopt(await this.#parts.log.change(this.#record, this.#owned(change)));
   }
 
-  #owned(change: RecordChange): RecordChange {
+  #owned(change: TransactionRecordMutator): TransactionRecordMutator {
     const { epoch, version } = this.#record;
     return (draft, nowMs) => {
       if (draft.epoch !== epoch) throw new FencedError();

@@ -1,13 +1,13 @@
 import { parseTraceparent } from '../../../network/calls/index.ts';
 import {
-  mayCancel,
+  mayCancelTransaction,
   type OperatorResolution,
   type StepState,
   type TransactionRecord,
   type TransactionState,
   transactionStateOf,
 } from '../core/record.ts';
-import { mayAbort, maySkipStep } from '../core/resolution.ts';
+import { mayOperatorAbortSaga, maySkipStep } from '../core/resolution.ts';
 import { currentStep } from '../core/saga.ts';
 
 /** The status that any holder of the id may see. It contains no input, results or error messages. */
@@ -72,10 +72,10 @@ export function transactionDetailsOf(record: TransactionRecord): TransactionDeta
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
     skippable: maySkipStep(record) ? currentStep(record)?.name : undefined,
-    mayAbort: mayAbort(record),
+    mayAbort: mayOperatorAbortSaga(record),
     resolutions: record.resolutions,
     mayRetry: record.failures > 0,
-    mayCancel: record.isCancelled !== true && mayCancel(record),
+    mayCancel: record.isCancelled !== true && mayCancelTransaction(record),
   };
 }
 

@@ -6,9 +6,9 @@ import { RowBatcher } from '../../background/index.ts';
 import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 
 /** The platform's access to the database, or to an open transaction on it. */
-export type LogTableAccess = Kysely<AnyTables>;
+export type TransactionLogExecutor = Kysely<AnyTables>;
 
-export interface NewRecordRow {
+export interface NewTransactionRow {
   readonly id: string;
   readonly key: string | null;
   readonly record: TransactionRecord;
@@ -22,7 +22,7 @@ const notNullViolation = '23502';
 export class TransactionRecordTable {
   readonly name: string;
   /** Writes outside a transaction, which share their commits. */
-  readonly inserts: RowBatcher<NewRecordRow>;
+  readonly inserts: RowBatcher<NewTransactionRow>;
   readonly updates: RowBatcher<TransactionRecord>;
   readonly #isSqlite: boolean;
 
@@ -37,7 +37,7 @@ export class TransactionRecordTable {
   }
 
   async select(
-    executor: LogTableAccess,
+    executor: TransactionLogExecutor,
     condition: string,
     values: readonly unknown[],
   ): Promise<TransactionRecord[]> {
@@ -47,7 +47,7 @@ export class TransactionRecordTable {
   }
 
   /** Returns the ids of the rows whose id and key were new. */
-  insert(executor: LogTableAccess, rows: readonly NewRecordRow[]): Promise<Set<string>> {
+  insert(executor: TransactionLogExecutor, rows: readonly NewTransactionRow[]): Promise<Set<string>> {
     const text = `INSERT INTO ${this.name} (${insertedColumns})
       VALUES ${rows.map(() => '(?,?,?,?,?,?,?,?)').join(',')} ON CONFLICT DO NOTHING RETURNING id`;
     const values = rows.flatMap(({ key, record }) => [key, record.createdMs, ...columnsOf(record)]);
@@ -55,7 +55,7 @@ export class TransactionRecordTable {
   }
 
   /** Returns the ids of the records whose previous version was stored. */
-  update(executor: LogTableAccess, records: readonly TransactionRecord[]): Promise<Set<string>> {
+  update(executor: TransactionLogExecutor, records: readonly TransactionRecord[]): Promise<Set<string>> {
     const number = this.#isSqlite ? '?' : '?::bigint';
     const row = `(?,${number},?,${number},${number},?)`;
     const text = `WITH new (i, v, s, d, f, j) AS (VALUES ${records.map(() => row).join(',')})
@@ -68,7 +68,7 @@ export class TransactionRecordTable {
    * Like `update`, for a serializable transaction. An UPDATE would lock the index page that it reads, and so
    * conflict with unrelated sagas. An upsert takes no such lock.
    */
-  async updateWithin(tx: LogTableAccess, record: TransactionRecord): Promise<boolean> {
+  async updateWithin(tx: TransactionLogExecutor, record: TransactionRecord): Promise<boolean> {
     const text = `${this.#upsertSql('excluded.version')} WHERE ${isNextVersion} RETURNING created`;
     const [row] = await this.query<{ created: number }>(tx, text, columnsOf(record));
 
@@ -83,7 +83,7 @@ export class TransactionRecordTable {
    * needed. On a version mismatch it writes NULL, an error that `isVersionConflict` recognizes. If the row is
    * missing, it divides by zero.
    */
-  async updateOrFail(tx: LogTableAccess, record: TransactionRecord): Promise<void> {
+  async updateOrFail(tx: TransactionLogExecutor, record: TransactionRecord): Promise<void> {
     const version = `CASE WHEN ${isNextVersion} THEN excluded.version END`;
     await this.query(tx, `${this.#upsertSql(version)} RETURNING 1 / (created + 1)`, columnsOf(record));
   }
@@ -94,7 +94,11 @@ export class TransactionRecordTable {
   }
 
   /** Plain SQL, because building a statement of hundreds of values costs more than running it. */
-  async query<Row>(executor: LogTableAccess, text: string, values: readonly unknown[]): Promise<Row[]> {
+  async query<Row>(
+    executor: TransactionLogExecutor,
+    text: string,
+    values: readonly unknown[],
+  ): Promise<Row[]> {
     let count = 0;
     const numbered = this.#isSqlite ? text : text.replaceAll('?', () => `$${++count}`);
     const { rows } = await executor.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]));
@@ -109,7 +113,7 @@ export class TransactionRecordTable {
   }
 
   async #writtenIds(
-    executor: LogTableAccess,
+    executor: TransactionLogExecutor,
     text: string,
     values: readonly unknown[],
   ): Promise<Set<string>> {

@@ -8,9 +8,9 @@ import {
   releaseLeaseUntil,
   type StepRecord,
   type TransactionRecord,
-  wake,
+  wakeTransaction,
 } from './record.ts';
-import { abort, currentStep } from './saga.ts';
+import { currentStep, markSagaAborted } from './saga.ts';
 
 export const parentLinkOf = (child: TransactionRecord): ParentLink =>
   must(child.parent, 'the parent of a child');
@@ -28,7 +28,7 @@ export const hasIrreversibleEffect = ({ steps }: TransactionRecord): boolean => 
 /**
  * Refuses a child's request to abort. Its failed step is retried, as it would be after a pivot of its own.
  */
-export function denyAbort(child: TransactionRecord, nowMs: number): void {
+export function denyChildSagaAbort(child: TransactionRecord, nowMs: number): void {
   delete child.decision;
   delete child.cause;
 
@@ -39,21 +39,21 @@ export function denyAbort(child: TransactionRecord, nowMs: number): void {
 }
 
 /** Makes a child compensate its steps and report again, whether it is running or has ended. */
-export function cancelChild(child: TransactionRecord, nowMs: number): void {
+export function cancelChildSaga(child: TransactionRecord, nowMs: number): void {
   parentLinkOf(child).isAbortGranted = true;
   child.isCancelled = true;
   delete child.finishedMs;
 
-  if (child.decision === 'commit') abort(child, cancellationFailure);
-  wake(child, nowMs);
+  if (child.decision === 'commit') markSagaAborted(child, cancellationFailure);
+  wakeTransaction(child, nowMs);
 }
 
 /** Aborts a parent that is waiting for its children. */
-export function abortParent(parent: TransactionRecord, cause: Failure, nowMs: number): void {
+export function abortParentSaga(parent: TransactionRecord, cause: Failure, nowMs: number): void {
   if (parent.parent !== undefined) parent.parent.isAbortGranted = true;
   if (parent.decision !== undefined || parent.isCancelled === true) return;
 
-  abort(parent, { ...cause, step: currentStep(parent)?.name });
+  markSagaAborted(parent, { ...cause, step: currentStep(parent)?.name });
   // The new fencing token stops a coordinator that is evaluating the children at this moment.
   parent.epoch += 1;
   releaseLeaseUntil(parent, nowMs);
@@ -63,7 +63,7 @@ export function abortParent(parent: TransactionRecord, cause: Failure, nowMs: nu
  * Releases a parent's lease until its children have ended. The attempt count is reset, so the iterations of a
  * loop do not use up `attemptsMax`.
  */
-export function waitForChildren(parent: TransactionRecord, familyId: string): void {
+export function markWaitingForChildSagas(parent: TransactionRecord, familyId: string): void {
   const step = must(currentStep(parent), 'a step with children');
   step.familyId = familyId;
   step.hasEffect = true;

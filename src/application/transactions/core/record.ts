@@ -32,7 +32,7 @@ export interface TransactionRecord {
    * When any coordinator may claim the transaction; null if only a signal continues it, or it is finished.
    */
   dueMs: number | null;
-  /** Written once, except in a child and as `mayStillCommit` says. A saga is compensated after `abort`. */
+  /** Written once, except in a child and as `mayAbortedSagaStillCommit` says. A saga is compensated after `abort`. */
   decision?: 'commit' | 'abort';
   /** Why the transaction was aborted. */
   cause?: Failure;
@@ -148,7 +148,10 @@ export function transactionStateOf(record: TransactionRecord): TransactionState 
 }
 
 /** Returns a copy of the record that becomes its next version. */
-export const nextVersionDraft = (record: TransactionRecord, nowMs: number): TransactionRecord => ({
+export const draftNextTransactionVersion = (
+  record: TransactionRecord,
+  nowMs: number,
+): TransactionRecord => ({
   ...record,
   version: record.version + 1,
   updatedMs: nowMs,
@@ -156,7 +159,7 @@ export const nextVersionDraft = (record: TransactionRecord, nowMs: number): Tran
   steps: record.steps.map((step) => ({ ...step })),
 });
 
-export function lease(record: TransactionRecord, nowMs: number): void {
+export function leaseTransaction(record: TransactionRecord, nowMs: number): void {
   record.isLeased = true;
   record.dueMs = nowMs + limits.leaseMs;
 }
@@ -186,7 +189,7 @@ export function finishTransaction(record: TransactionRecord, nowMs: number): voi
  * Makes a waiting transaction without a lease due now. The owner of a leased one notices the change with its
  * next write.
  */
-export function wake(record: TransactionRecord, nowMs: number): void {
+export function wakeTransaction(record: TransactionRecord, nowMs: number): void {
   if (!record.isLeased && record.finishedMs === undefined) record.dueMs = nowMs;
 }
 
@@ -197,12 +200,12 @@ export const isPastPivot = ({ steps, parent }: TransactionRecord): boolean =>
  * Whether the step may have had an effect that nothing compensates. For a remote step, the participant knows
  * this.
  */
-export const hasLastingEffect = ({ isFinal, kind, hasEffect }: StepRecord): boolean =>
+export const hasUncompensatedStepEffect = ({ isFinal, kind, hasEffect }: StepRecord): boolean =>
   isFinal === true && kind !== 'remote' && hasEffect === true;
 
 /** Whether a final step has taken effect or still may. A local one in flight can be rolled back. */
 export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean =>
-  steps.some(hasLastingEffect) ||
+  steps.some(hasUncompensatedStepEffect) ||
   steps.some(
     ({ isFinal, kind, state, isInDoubt }) =>
       isFinal === true &&
@@ -210,7 +213,7 @@ export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean
   );
 
 /** A child is cancelled only through its parent. */
-export const mayCancel = (record: TransactionRecord): boolean =>
+export const mayCancelTransaction = (record: TransactionRecord): boolean =>
   record.parent === undefined &&
   record.decision === undefined &&
   !isPastPivot(record) &&
@@ -219,10 +222,10 @@ export const mayCancel = (record: TransactionRecord): boolean =>
 export const cancellationFailure: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
 
 /** Cancels the transaction. Returns false if it is too late to cancel. */
-export function cancel(record: TransactionRecord, nowMs: number): boolean {
+export function cancelTransactionRecord(record: TransactionRecord, nowMs: number): boolean {
   if (record.decision !== undefined) return record.decision === 'abort';
-  if (record.isCancelled !== true && !mayCancel(record)) return false;
+  if (record.isCancelled !== true && !mayCancelTransaction(record)) return false;
   record.isCancelled = true;
-  wake(record, nowMs);
+  wakeTransaction(record, nowMs);
   return true;
 }

@@ -1,13 +1,18 @@
 /** How an operator resolves a saga that cannot end by itself. Each resolution is recorded in the saga. */
-import { mayCancel, type OperatorResolution, releaseLeaseUntil, type TransactionRecord } from './record.ts';
-import { abandonCompensation, abort, currentStep, mayHaveIrreversibleEffect } from './saga.ts';
+import {
+  mayCancelTransaction,
+  type OperatorResolution,
+  releaseLeaseUntil,
+  type TransactionRecord,
+} from './record.ts';
+import { abandonCompensation, currentStep, markSagaAborted, mayHaveIrreversibleEffect } from './saga.ts';
 
 /** Whether the saga has a failing step or compensation that a cancellation would not end. */
 export const maySkipStep = (record: TransactionRecord): boolean =>
-  record.kind === 'saga' && record.failures > 0 && !mayCancel(record);
+  record.kind === 'saga' && record.failures > 0 && !mayCancelTransaction(record);
 
 /** Whether the saga is failing at a step from which it could be compensated, if the step had no effect. */
-export function mayAbort(record: TransactionRecord): boolean {
+export function mayOperatorAbortSaga(record: TransactionRecord): boolean {
   const step = currentStep(record);
   if (!maySkipStep(record) || record.decision !== undefined || step === undefined) return false;
   if (step.kind === 'children' || record.parent?.mustSucceed === true) return false;
@@ -20,7 +25,7 @@ export function mayAbort(record: TransactionRecord): boolean {
 }
 
 /** Returns why the resolution does not apply, or undefined after applying it. */
-export function applyResolution(
+export function applyOperatorResolution(
   record: TransactionRecord,
   resolution: OperatorResolution,
 ): string | undefined {
@@ -28,9 +33,9 @@ export function applyResolution(
   if (!maySkipStep(record) || step === undefined) return 'has no step that only an operator can end';
   if (step.name !== resolution.step) return `is at the step ${step.name}, not ${resolution.step}`;
   if (resolution.action === 'abort') {
-    if (!mayAbort(record)) return 'has passed the last step at which it could be aborted';
+    if (!mayOperatorAbortSaga(record)) return 'has passed the last step at which it could be aborted';
     if (record.isLeased) return 'is making an attempt, which may take effect: try again in a moment';
-    abort(record, {
+    markSagaAborted(record, {
       code: 'aborted',
       message: 'An operator has aborted the transaction.',
       step: step.name,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { transactionStateOf, wake } from './record.ts';
+import { transactionStateOf, wakeTransaction } from './record.ts';
 import { applyStepOutcome, resumeSagaRecord } from './saga.ts';
 
 /** Returns a saga whose first step is done, and whose second is being attempted. */
@@ -48,7 +48,7 @@ describe('a step that kills its process', () => {
       null,
       5,
     ]);
-    wake(record, 0);
+    wakeTransaction(record, 0);
     resumeSagaRecord(record, 0, attemptsMax);
     applyStepOutcome(record, { type: 'done' }, 0);
     expect(transactionStateOf(record)).toBe('committed');

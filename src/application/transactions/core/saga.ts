@@ -10,18 +10,18 @@ import {
   cancellationFailure,
   type Failure,
   finishTransaction,
-  hasLastingEffect,
+  hasUncompensatedStepEffect,
   isPastPivot,
-  lease,
+  leaseTransaction,
   type ParentLink,
   releaseLeaseUntil,
   type StepRecord,
   type TransactionRecord,
-  wake,
+  wakeTransaction,
 } from './record.ts';
 
 /** `unsent`: the attempt had no effect. `cut off`: it was still in flight when it ended. */
-export type AttemptDelivery = 'unsent' | 'cut off';
+export type AttemptDeliveryStatus = 'unsent' | 'cut off';
 
 export type StepOutcome =
   | ({ readonly type: 'done' } & Pick<StepRecord, 'result' | 'lost'>)
@@ -43,7 +43,7 @@ export type StepOutcome =
       /** The step's own limit, if it sets one. */
       readonly attemptsMax: number | undefined;
       /** Set if the error says whether the attempt has reached the other side. */
-      readonly reach?: AttemptDelivery | undefined;
+      readonly reach?: AttemptDeliveryStatus | undefined;
     }
   /** This program does not have the step. Another instance may, during a deployment. */
   | { readonly type: 'missing'; readonly error: string };
@@ -63,7 +63,7 @@ export function currentStep({ decision, steps }: TransactionRecord): StepRecord 
 }
 
 /** Whether a refusal of the current step aborts the saga. After the pivot it is retried like any failure. */
-export function mayRefuse(record: TransactionRecord): boolean {
+export function canStepRefusalAbortSaga(record: TransactionRecord): boolean {
   if (record.decision !== undefined || record.parent?.mustSucceed === true) return false;
   if (!isPastPivot(record)) return true;
 
@@ -119,7 +119,7 @@ export const isCancelling = ({ isCancelled, decision }: TransactionRecord): bool
  * Whether the saga was aborted at a final remote step that may still turn out to have succeeded, in which
  * case the saga commits.
  */
-export function mayStillCommit({ decision, isCancelled, steps }: TransactionRecord): boolean {
+export function mayAbortedSagaStillCommit({ decision, isCancelled, steps }: TransactionRecord): boolean {
   const { kind, hasEffect, isInDoubt } = must(steps.at(-1), 'a step');
   return (
     decision === 'abort' &&
@@ -177,15 +177,15 @@ function settleRefusal(
 ): void {
   const { failure } = outcome;
 
-  if (mayRefuse(record) && mayHaveIrreversibleEffect(step) && outcome.isConclusive !== true) {
+  if (canStepRefusalAbortSaga(record) && mayHaveIrreversibleEffect(step) && outcome.isConclusive !== true) {
     fail(record, `An earlier attempt may have taken effect. This one was refused: ${failure.message}`);
-  } else if (mayRefuse(record)) {
+  } else if (canStepRefusalAbortSaga(record)) {
     step.error = failure.message;
     // A participant's refusal applies to all attempts. A step with other code may have had an effect in an
     // earlier attempt.
     if (step.kind === 'remote' || outcome.isConclusive === true) step.hasEffect = false;
     step.isInDoubt = false;
-    abort(record, { ...failure, step: step.name });
+    markSagaAborted(record, { ...failure, step: step.name });
   } else {
     fail(record, failure.message);
   }
@@ -206,30 +206,30 @@ export function storeSagaSignal(
   if (isOver || record.decision !== undefined || record.isCancelled === true) return false;
 
   step.signal = { payload };
-  if (step.state === 'waiting') wake(record, nowMs);
+  if (step.state === 'waiting') wakeTransaction(record, nowMs);
   return true;
 }
 
 /** Moves on to the next attempt, wait or end. */
 export function advanceSaga(record: TransactionRecord, nowMs: number): void {
-  if (isCancelling(record)) abort(record, causeOfAbort(record, cancellationFailure), 'cancelled');
+  if (isCancelling(record)) markSagaAborted(record, causeOfAbort(record, cancellationFailure), 'cancelled');
   const step = currentStep(record);
   const { parent } = record;
   if (parent !== undefined) parent.request = requestBefore(step, record, parent);
 
   if (parent?.request !== undefined) {
-    lease(record, nowMs);
+    leaseTransaction(record, nowMs);
   } else if (step === undefined) {
     record.decision ??= 'commit';
     finishTransaction(record, nowMs);
   } else if (record.decision === 'abort') {
     step.state = 'compensating';
     step.compensationAttempts = (step.compensationAttempts ?? 0) + 1;
-    lease(record, nowMs);
+    leaseTransaction(record, nowMs);
   } else if (step.untilMs === undefined) {
     step.state = 'running';
     step.attempts += 1;
-    lease(record, nowMs);
+    leaseTransaction(record, nowMs);
   } else if (step.signal !== undefined || (step.untilMs !== null && nowMs >= step.untilMs)) {
     complete(record, step, { type: 'done', result: step.signal?.payload });
     advanceSaga(record, nowMs);
@@ -295,21 +295,21 @@ export const mayHaveIrreversibleEffect = ({ kind, isPivot, isFinal, hasEffect }:
 
 /** If a step would leave an effect behind, only an explicit `attemptsMax` lets the saga give up. */
 const attemptsMaxOf = ({ steps }: TransactionRecord, ownMax: number | undefined): number =>
-  ownMax ?? (steps.some(hasLastingEffect) ? Number.POSITIVE_INFINITY : limits.attemptsMax);
+  ownMax ?? (steps.some(hasUncompensatedStepEffect) ? Number.POSITIVE_INFINITY : limits.attemptsMax);
 
 const mayGiveUp = (record: TransactionRecord, step: StepRecord): boolean =>
   record.decision === undefined &&
   !isPastPivot(record) &&
-  !(hasLastingEffect(step) && step.isInDoubt === true);
+  !(hasUncompensatedStepEffect(step) && step.isInDoubt === true);
 
 function giveUp(record: TransactionRecord, { name }: StepRecord): void {
   const message = `The step ${name} did not succeed: try again later.`;
-  abort(record, causeOfAbort(record, { code: 'unavailable', message, step: name }));
+  markSagaAborted(record, causeOfAbort(record, { code: 'unavailable', message, step: name }));
 }
 
 /** Returns the cause, or one that makes the saga end as `abandoned` if an effect may remain. */
 function causeOfAbort({ steps }: TransactionRecord, cause: Failure): Failure {
-  const lasting = steps.find(hasLastingEffect);
+  const lasting = steps.find(hasUncompensatedStepEffect);
   if (lasting === undefined) return cause;
   const message = `The transaction was given up, and an effect of its step ${lasting.name} may remain.`;
   return { code: 'unknown', message, step: cause.step };
@@ -328,7 +328,8 @@ function complete(
     return;
   }
   if (record.decision === 'abort') {
-    step.state = record.cause?.code === 'unknown' && hasLastingEffect(step) ? 'abandoned' : 'compensated';
+    step.state =
+      record.cause?.code === 'unknown' && hasUncompensatedStepEffect(step) ? 'abandoned' : 'compensated';
     step.hasEffect = false;
     return;
   }
@@ -338,7 +339,7 @@ function complete(
   step.hasEffect = step.kind !== 'sleep' && step.kind !== 'signal';
 }
 
-function fail(record: TransactionRecord, error: string, reach?: AttemptDelivery): void {
+function fail(record: TransactionRecord, error: string, reach?: AttemptDeliveryStatus): void {
   const step = must(currentStep(record), 'a step that was attempted');
   step.error = error;
   record.failures += 1;
@@ -350,7 +351,7 @@ function fail(record: TransactionRecord, error: string, reach?: AttemptDelivery)
   if (step.hasEffect === true && wasCutOff) step.isInDoubt = true;
 }
 
-export function abort(
+export function markSagaAborted(
   record: TransactionRecord,
   cause: Failure,
   state: 'failed' | 'cancelled' = 'failed',

@@ -10,7 +10,7 @@ import {
   cancellationFailure,
   type Failure,
   finishTransaction,
-  lease,
+  leaseTransaction,
   type TransactionRecord,
 } from './record.ts';
 
@@ -27,7 +27,7 @@ export function resumeTwoPhaseRecord(record: TransactionRecord, nowMs: number): 
     record.decision = 'abort';
     record.cause = { code: 'unavailable', message: 'The transaction was interrupted: try again.' };
   }
-  lease(record, nowMs);
+  leaseTransaction(record, nowMs);
 }
 
 export function decideFromVotes(record: TransactionRecord, votes: ParticipantVotes, nowMs: number): void {
@@ -44,7 +44,7 @@ export function decideFromVotes(record: TransactionRecord, votes: ParticipantVot
   }
   record.decision = failure === undefined ? 'commit' : 'abort';
   if (failure !== undefined) record.cause = failure;
-  lease(record, nowMs);
+  leaseTransaction(record, nowMs);
 }
 
 /** The participants that have yet to hear the decision. */

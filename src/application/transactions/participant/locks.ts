@@ -9,7 +9,7 @@ import {
 } from '../../../storage/database/index.ts';
 import { usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { waitEndMs } from '../timing.ts';
+import { transactionWaitDeadlineMs } from '../timing.ts';
 import type { HeldLocks } from '../wire.ts';
 
 /** Keeps a service's reads and writes from seeing one half of a two-phase commit. */
@@ -181,6 +181,6 @@ export class ParticipantLocks implements Guard {
   }
 
   #endMs(): number {
-    return waitEndMs(this.#clock, limits.lockWaitMs);
+    return transactionWaitDeadlineMs(this.#clock, limits.lockWaitMs);
   }
 }

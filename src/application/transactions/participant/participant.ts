@@ -9,12 +9,12 @@ import {
 import type { ServiceContext } from '../../service/index.ts';
 import { type ParticipationState, participantActionFor } from '../core/participation.ts';
 import type { Failure, OperatorResolution } from '../core/record.ts';
-import { errorText, refusalFromError, usageError } from '../errors.ts';
+import { errorText, stepRefusalFromError, usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { type StoredResult, storableResult, toStorableValue } from '../values.ts';
+import { type StoredStepResult, toStorableStepResult, toStorableValue } from '../values.ts';
 import {
+  type DecisionInquiryResponse,
   type HeldLocks,
-  type InquiryResponse,
   type LockRelease,
   postInternalRequest,
   type StepRequest,
@@ -31,7 +31,7 @@ interface Participation
   /** Whether a handler has run, which is not so if the compensation or abort came first. */
   readonly wasApplied?: boolean | undefined;
   readonly result?: unknown;
-  readonly lost?: StoredResult['lost'];
+  readonly lost?: StoredStepResult['lost'];
   readonly resolution?: OperatorResolution | undefined;
   readonly failure?: Failure | undefined;
 }
@@ -74,7 +74,7 @@ export class TransactionParticipant {
       const record = await this.#locks
         .write([], (tx) => this.#apply(tx, request))
         .catch((error: unknown) => {
-          const failure = isAction && request.mayRefuse ? refusalFromError(error) : undefined;
+          const failure = isAction && request.mayRefuse ? stepRefusalFromError(error) : undefined;
           if (failure === undefined) throw error;
           // The handler's writes are rolled back. The refusal is stored, so that no duplicate succeeds later.
           return this.#locks.write([], (tx) => this.#apply(tx, request, failure));
@@ -199,7 +199,7 @@ export class TransactionParticipant {
   }
 
   /** Returns undefined if only the coordinator knows the outcome, and cannot be reached. */
-  async #knownOutcomeOf(record: Participation): Promise<InquiryResponse[string] | undefined> {
+  async #knownOutcomeOf(record: Participation): Promise<DecisionInquiryResponse[string] | undefined> {
     const decisions = await this.#query([record]).catch(() => undefined);
     if (record.state === 'committed') return 'commit';
     return decisions && (decisions[record.id] ?? 'abort');
@@ -211,7 +211,10 @@ export class TransactionParticipant {
    */
   async #forDue(
     comparison: '=' | '<>',
-    work: (records: Participation[], decisions: InquiryResponse | undefined) => Promise<Participation[]>,
+    work: (
+      records: Participation[],
+      decisions: DecisionInquiryResponse | undefined,
+    ) => Promise<Participation[]>,
   ): Promise<boolean> {
     const due = this.#plain.selectFrom(this.#table).select('data').where('due', '<=', this.#nowMs());
     const rows = await due
@@ -240,7 +243,7 @@ export class TransactionParticipant {
   }
 
   /** The records must all belong to one coordinator log. */
-  #query(records: readonly Participation[]): Promise<InquiryResponse> {
+  #query(records: readonly Participation[]): Promise<DecisionInquiryResponse> {
     const { coordinator, log } = records[0] as Participation;
     const json = { log, ids: records.map(({ id }) => id) };
     return postInternalRequest(this.#context, coordinator, {
@@ -291,7 +294,7 @@ export class TransactionParticipant {
     const returned = await action[phase]?.({ tx, input, result: known?.result, transactionId: id });
     const isUndo = phase === 'compensate' || phase === 'abort';
     const { result, lost } =
-      isUndo || returned === undefined ? (known ?? {}) : await storableResult(undefined, returned);
+      isUndo || returned === undefined ? (known ?? {}) : await toStorableStepResult(undefined, returned);
 
     const unlocksAtCommit = phase === 'commit' && !this.#unlocksLater(base.action);
     if (phase === 'abort' || unlocksAtCommit) await this.#locks.release(request, tx);

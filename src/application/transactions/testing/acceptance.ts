@@ -8,43 +8,44 @@ import { transactionPaths } from '../wire.ts';
 import { openTransactionFixture } from './stage.ts';
 
 export const pollExpectation = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
-export const table = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
-export const note =
+export const textTableMigration = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
+export const insertTextStep =
   (name, text) =>
   async ({ tx }) =>
     void (await tx.insertInto(name).values({ text }).execute());
-export const notes = async ({ database }, name) =>
+export const readTextRows = async ({ database }, name) =>
   (await database.selectFrom(name).select('text').orderBy('id').execute()).map(({ text }) => text);
-export const throwRefusal = () => {
+export const throwStepRefusal = () => {
   throw new HoldfastError('already_exists', 'No.');
 };
 const id = 'a'.repeat(32);
-export const request = (phase, more) => ({
+export const participantStepRequest = (phase, more) => ({
   ...{ coordinator: 'shop', log: id, id, step: 'x', action: 'x', phase, input: 7, mayRefuse: true },
   ...more,
 });
 
 /** Tests sagas on a database engine. */
-export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
+export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): void {
   it('runs steps of each kind, and compensates them in reverse order after a refusal', async () => {
     const start = await openTransactionFixture(newPlace, ['shop', 'bank']);
     const x = {
-      run: async (given) => (await note('t', 'pay')(given)) ?? 'receipt',
-      compensate: note('t', 'refund'),
+      run: async (given) => (await insertTextStep('t', 'pay')(given)) ?? 'receipt',
+      compensate: insertTextStep('t', 'refund'),
     };
-    await start('bank', { migrations: table('t'), actions: { x } });
+    await start('bank', { migrations: textTableMigration('t'), actions: { x } });
     const saga = defineSaga('order', z.boolean())
-      .local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') })
+      .local('hold', { run: insertTextStep('t', 'hold'), compensate: insertTextStep('t', 'free') })
       .remote('x', { service: 'bank' })
-      .step('never', { when: () => false, run: throwRefusal, compensate: throwRefusal })
+      .step('never', { when: () => false, run: throwStepRefusal, compensate: throwStepRefusal })
       .local('ship', {
         run: async (given) =>
-          (await note('t', 'ship')(given)) ?? (given.input ? given.results.x : throwRefusal()),
+          (await insertTextStep('t', 'ship')(given)) ??
+          (given.input ? given.results.x : throwStepRefusal()),
       });
     const shop = await start('shop', { transactions: { saga } });
     expect(await shop.saga.run(true)).toEqual({ x: 'receipt', ship: 'receipt' });
     await expect(shop.saga.run(false)).rejects.toMatchObject({ code: 'already_exists', step: 'ship' });
-    expect(await notes(shop, 't')).toEqual(['hold', 'pay', 'ship', 'hold', 'pay', 'refund', 'free']);
+    expect(await readTextRows(shop, 't')).toEqual(['hold', 'pay', 'ship', 'hold', 'pay', 'refund', 'free']);
     await expect(shop.saga.run('yes')).rejects.toMatchObject({ code: 'invalid_argument' });
   });
 
@@ -55,7 +56,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     const unknown = defineSaga('unknown').step('pay', { ...hang, timeoutMs: 10, attemptsMax: 2 });
     const pivot = defineSaga('pivot')
       .step('a', { run: () => 1, pivot: true })
-      .step('b', { run: () => (seen.push('b') < 4 ? throwRefusal() : 2), attemptsMax: 1 });
+      .step('b', { run: () => (seen.push('b') < 4 ? throwStepRefusal() : 2), attemptsMax: 1 });
     const shop = await start('shop', { transactions: { unknown, pivot } });
     await expect(shop.unknown.run()).rejects.toMatchObject({ code: 'unavailable', step: 'pay' });
     const started = await shop.pivot.start();
@@ -68,16 +69,16 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     const start = await openTransactionFixture(newPlace, ['shop']);
     const run = async (given) =>
       (await given.tx.selectFrom('t').select('id').executeTakeFirst())
-        ? throwRefusal()
-        : note('t', 'taken')(given);
+        ? throwStepRefusal()
+        : insertTextStep('t', 'taken')(given);
     const parts = {
-      migrations: table('t'),
+      migrations: textTableMigration('t'),
       transactions: { book: defineSaga('book').local('hold', { run }) },
     };
     const shops = [await start('shop', parts), await start('shop', { ...parts, isFurther: true })];
     const all = await Promise.allSettled(Array.from({ length: 200 }, (_, n) => shops[n % 2].book.run(n)));
     expect(all.filter(({ reason }) => reason?.code === 'already_exists')).toHaveLength(199);
-    expect(await notes(shops[0], 't')).toEqual(['taken']);
+    expect(await readTextRows(shops[0], 't')).toEqual(['taken']);
     const ids = await Promise.all([0, 0, 1, 1].map((n) => shops[n].book.start({ a: 1 }, { key: 'k\0' })));
     expect(new Set(ids).size).toBe(1);
     await expect(shops[0].book.start({ a: 2 }, { key: 'k\0' })).rejects.toThrow(/different input/);
@@ -86,9 +87,9 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
   it('waitFor accepts an early signal, times out or is cancelled, and a start joins `tx`', async () => {
     const start = await openTransactionFixture(newPlace, ['shop']);
     const saga = defineSaga('ask')
-      .local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') })
+      .local('hold', { run: insertTextStep('t', 'hold'), compensate: insertTextStep('t', 'free') })
       .waitFor('reply', { timeoutMs: ({ input }) => input, payload: z.string() });
-    const shop = await start('shop', { migrations: table('t'), transactions: { saga } });
+    const shop = await start('shop', { migrations: textTableMigration('t'), transactions: { saga } });
     const early = await shop.database.transaction().execute(async (tx) => {
       const started = await shop.saga.start(1e9, { tx });
       return (await shop.saga.signal(started, 'reply', 'yes', { tx })) && started;
@@ -99,14 +100,14 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     expect(await shop.saga.run(20)).toEqual({});
     const failing = shop.database
       .transaction()
-      .execute(async (tx) => throwRefusal(await shop.saga.start(0, { tx })));
+      .execute(async (tx) => throwStepRefusal(await shop.saga.start(0, { tx })));
     await expect(failing).rejects.toThrow('No.');
     const waiting = await shop.saga.start(1e9);
     await shop.saga.wait(waiting, { until: 'hold' });
     await expect(shop.saga.wait(waiting, { timeoutMs: 20 })).rejects.toMatchObject({ httpStatus: 504 });
     expect(await shop.saga.cancel(waiting)).toBe(true);
     await expect(shop.saga.wait(waiting)).rejects.toThrow(/cancelled/);
-    expect(await notes(shop, 't')).toEqual(['hold', 'hold', 'hold', 'free']);
+    expect(await readTextRows(shop, 't')).toEqual(['hold', 'hold', 'hold', 'free']);
     expect(await (await shop.send(transactionPaths.transactions)).json()).toHaveLength(3);
   });
 
@@ -114,42 +115,45 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     const start = await openTransactionFixture(newPlace, ['shop']);
     const dayMs = 86_400_000;
     const first = defineSaga('later').sleep('month', 30 * dayMs);
-    const end = { run: note('t', 'end') };
+    const end = { run: insertTextStep('t', 'end') };
     const old = await start('shop', {
-      migrations: table('t'),
+      migrations: textTableMigration('t'),
       transactions: { saga: first.local('end', end) },
     });
     const started = await old.saga.start();
     await pollExpectation(() => old.saga.status(started)).toMatchObject({ state: 'waiting' });
     await old.stop();
-    const saga = first.local('added', { run: note('t', 'added') }).local('end', end);
-    const parts = { migrations: table('t'), transactions: { saga }, isFurther: true };
+    const saga = first.local('added', { run: insertTextStep('t', 'added') }).local('end', end);
+    const parts = { migrations: textTableMigration('t'), transactions: { saga }, isFurther: true };
     const early = await start('shop', { ...parts, aheadMs: 29 * dayMs });
     await expect(early.saga.wait(started, { timeoutMs: 100 })).rejects.toMatchObject({ httpStatus: 504 });
     const due = await start('shop', { ...parts, aheadMs: 30 * dayMs });
     await due.saga.wait(started);
-    expect(await notes(due, 't')).toEqual(['end']);
+    expect(await readTextRows(due, 't')).toEqual(['end']);
     await start('shop', { ...parts, aheadMs: 38 * dayMs });
     await pollExpectation(() => due.saga.status(started).catch(({ code }) => code)).toBe('not_found');
   });
 }
 
 /** Tests participants and two-phase commit on a database engine. */
-export function participantAcceptance(newPlace: () => Promise<TestPlace>): void {
+export function defineParticipantTests(newPlace: () => Promise<TestPlace>): void {
   it('deduplicates, refuses an action after its compensation, and requires the cluster key', async () => {
     const start = await openTransactionFixture(newPlace, ['bank']);
-    const x = { run: note('t', 'run'), compensate: note('t', 'undo') };
-    const bank = await start('bank', { migrations: table('t'), actions: { x } });
+    const x = { run: insertTextStep('t', 'run'), compensate: insertTextStep('t', 'undo') };
+    const bank = await start('bank', { migrations: textTableMigration('t'), actions: { x } });
     const send = async (phase, more) =>
-      (await (await bank.send(transactionPaths.participant, request(phase, more))).json()).type;
+      (await (await bank.send(transactionPaths.participant, participantStepRequest(phase, more))).json())
+        .type;
     for (const phase of ['run', 'compensate']) {
       expect(await Promise.all([1, 2, 3, 4].map(() => send(phase)))).toEqual(Array(4).fill('done'));
     }
     expect(await send('compensate', { step: 'y' })).toBe('done');
     expect(await send('run', { step: 'y' })).toBe('refused');
     expect(await send('commit', { step: 'z' })).toBe('failed');
-    expect(await notes(bank, 't')).toEqual(['run', 'undo']);
-    expect((await bank.send(transactionPaths.participant, request('run'), 'wrong')).status).toBe(401);
+    expect(await readTextRows(bank, 't')).toEqual(['run', 'undo']);
+    expect(
+      (await bank.send(transactionPaths.participant, participantStepRequest('run'), 'wrong')).status,
+    ).toBe(401);
     expect((await bank.send(transactionPaths.participant, { id: 1 })).status).toBe(400);
   });
 
@@ -157,20 +161,20 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
     const start = await openTransactionFixture(newPlace, ['shop', 'a', 'b']);
     const keys = () => ['k'];
     const gate = Promise.withResolvers();
-    const commit = { keys, commit: note('t', 'a'), after: () => gate.promise };
-    const a = await start('a', { migrations: table('t'), actions: { both: commit } });
-    const prepare = ({ input }) => input || throwRefusal();
-    const b = await start('b', { actions: { both: { keys, prepare, commit: note('t', 'b') } } });
+    const commit = { keys, commit: insertTextStep('t', 'a'), after: () => gate.promise };
+    const a = await start('a', { migrations: textTableMigration('t'), actions: { both: commit } });
+    const prepare = ({ input }) => input || throwStepRefusal();
+    const b = await start('b', { actions: { both: { keys, prepare, commit: insertTextStep('t', 'b') } } });
     const both = defineTwoPhaseCommit('both', { participants: ['a', 'b'] });
     const shop = await start('shop', { transactions: { both } });
     await expect(shop.both.run(false)).rejects.toMatchObject({ code: 'already_exists', step: 'b' });
     const running = shop.both.run(true);
-    await pollExpectation(() => notes(a, 't')).toHaveLength(2);
+    await pollExpectation(() => readTextRows(a, 't')).toHaveLength(2);
     const order = [];
     const waiting = [
       a.guard.wait(['k']),
-      a.guard.read(() => notes(a, 't'), keys),
-      a.guard.write(['k'], (tx) => note('t', 'write')({ tx })),
+      a.guard.read(() => readTextRows(a, 't'), keys),
+      a.guard.write(['k'], (tx) => insertTextStep('t', 'write')({ tx })),
     ].map((each) => each.then(() => order.push('guarded')));
     await a.guard.write(['other'], (tx) => sql`SELECT 1`.execute(tx));
     order.push('released');
@@ -180,7 +184,7 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
     await b.stop();
     await expect(shop.both.run(true)).rejects.toMatchObject({ code: 'unavailable', step: 'b' });
     await a.guard.wait(['k']);
-    expect((await notes(a, 't')).sort()).toEqual(['a', 'b', 'write']);
+    expect((await readTextRows(a, 't')).sort()).toEqual(['a', 'b', 'write']);
   });
 
   it('presumes abort only if the coordinator log that began the transaction has no record', async () => {
@@ -193,8 +197,11 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
       .selectFrom('holdfast_shop_log_identity')
       .selectAll()
       .executeTakeFirst();
-    await a.send(transactionPaths.participant, request('prepare', { step: 'foreign', input: 'foreign' }));
-    await a.send(transactionPaths.participant, request('prepare', { log, input: 'own' }));
+    await a.send(
+      transactionPaths.participant,
+      participantStepRequest('prepare', { step: 'foreign', input: 'foreign' }),
+    );
+    await a.send(transactionPaths.participant, participantStepRequest('prepare', { log, input: 'own' }));
     await a.guard.wait(['own']);
     expect(await a.database.selectFrom('holdfast_a_locks').select('key').execute()).toEqual([
       { key: 'foreign' },

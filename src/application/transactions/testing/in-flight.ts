@@ -13,7 +13,7 @@ const Order = withDates(
  * With `isBroken`, each saga gets stuck at the point that its `stopsAt` names. `extend` adds steps, as a
  * later release would.
  */
-export function inFlightShop(isBroken: boolean, extend = (saga) => saga) {
+export function shopWithUnfinishedSagas(isBroken: boolean, extend = (saga) => saga) {
   const note =
     (what: string) =>
     async ({ tx, input }) => {

@@ -20,7 +20,10 @@ const commands: Partial<Record<ProcessAction, readonly string[]>> = {
  * service of the same name. Docker's restart policy ignores a container that a user killed, so recovery
  * starts it explicitly.
  */
-export function composeControl(compose: DockerCompose, rows: readonly DrilledProcess[]): DrillControl {
+export function createComposeDrillControl(
+  compose: DockerCompose,
+  rows: readonly DrilledProcess[],
+): DrillControl {
   /** The instances that were acted on since all were last healthy. */
   const touched = new Set<string>();
   // Actions are chained, so that recovery cannot run before an action that is still in flight when the drill

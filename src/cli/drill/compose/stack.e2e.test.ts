@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { fixtureServiceUrl, TestFolder, waitMs } from '../../testing/harness.ts';
+import { fixtureServiceUrl, TestFolder, testWaitTimeoutMs } from '../../testing/harness.ts';
 
 // src/operations/deploy/bridge.soak.ts runs the drills with the real Docker Compose.
 
@@ -52,7 +52,7 @@ it(
       { name: 'addresses', counterExample: ['http://web-1:8085', 'http://web-2:8085'] },
     ]);
   },
-  3 * waitMs,
+  3 * testWaitTimeoutMs,
 );
 
 it(
@@ -60,14 +60,16 @@ it(
   async () => {
     const cli = drill('pause');
     // The drill announces the fault before it pauses the container.
-    await expect.poll(() => read('containers.json'), { timeout: waitMs, interval: 10 }).toContain('paused');
+    await expect
+      .poll(() => read('containers.json'), { timeout: testWaitTimeoutMs, interval: 10 })
+      .toContain('paused');
     process.kill(-cli.pid, 'SIGINT');
     expect((await cli.exit).code).toBe(1);
     expect(cli.err).toBe('All faults are removed. There is no verdict.\n');
     expect(read('commands.log')).toBe('pause web-1\nunpause web-1\n');
     expect(existsSync(join(folder.path, 'cleaned'))).toBe(true);
   },
-  3 * waitMs,
+  3 * testWaitTimeoutMs,
 );
 
 it.each([

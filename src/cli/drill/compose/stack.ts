@@ -4,7 +4,7 @@ import type { Topology } from '../../../operations/topology/index.ts';
 import type { DockerCompose } from '../../compose/docker.ts';
 import type { PlannedDrill } from '../plan.ts';
 import type { DrillControl, DrilledProcess } from '../target.ts';
-import { composeControl, findUnhealthyServices } from './control.ts';
+import { createComposeDrillControl, findUnhealthyServices } from './control.ts';
 import { RemoteDrillClients } from './remote-clients.ts';
 
 /** A Compose stack that is ready for drills. */
@@ -60,7 +60,7 @@ export async function openComposeDrillStack(
     const start = { method: 'start', system: system.name, services, databases } as const;
     return { drill, system: { ...system, drill: clients.drillOf(must(system.drill, 'a drill'), start) } };
   });
-  return { client: composeControl(compose, rows), rows, planned, close: () => clients.close() };
+  return { client: createComposeDrillControl(compose, rows), rows, planned, close: () => clients.close() };
 }
 
 /**

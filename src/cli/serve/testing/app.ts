@@ -4,10 +4,10 @@ const fileOf = (name: string): string => new URL(`./${name}.ts`, import.meta.url
 
 /** A config of three services on free ports. `rest` is TypeScript: further members of the config. */
 export const appConfigText = (rest = ''): string => `
-  import { DeskApi, StoreApi } from '${fileOf('contracts')}';
+  import { DeskFixtureApi, StoreApi } from '${fileOf('contracts')}';
   export default {
     services: {
-      desk: { module: new URL('${fileOf('desk')}'), api: DeskApi },
+      desk: { module: new URL('${fileOf('desk')}'), api: DeskFixtureApi },
       store: { module: new URL('${fileOf('store')}'), api: StoreApi },
       accounts: { module: new URL('${fileOf('accounts')}') },
     },
@@ -16,22 +16,22 @@ export const appConfigText = (rest = ''): string => `
     ${rest}
   };`;
 
-export function appFolder(rest?: string): TestFolder {
+export function createTestAppFolder(rest?: string): TestFolder {
   const folder = new TestFolder(appConfigText(rest));
   folder.write('package.json', '{"type":"module"}');
   return folder;
 }
 
-export interface ServeProcessCopy {
+export interface RunningServeProcess {
   readonly cli: CliProcess;
   readonly url: string;
 }
 
-export async function startCopy(
+export async function startServeProcess(
   folder: TestFolder,
   env: Readonly<Record<string, string>> = {},
   only: readonly string[] = [],
-): Promise<ServeProcessCopy> {
+): Promise<RunningServeProcess> {
   const cli = folder.start(['serve', ...only], { HOST: '127.0.0.1', ...env });
   const listening = /listening port=\d+ address=(\S+)/;
   await cli.sees(listening, startTimeoutMs);

@@ -21,7 +21,7 @@ export const StoreApi = defineApi('store', {
   mine: { http: 'GET /store/mine', auth: 'required', output: z.string() },
 });
 
-export const DeskApi = defineApi('desk', {
+export const DeskFixtureApi = defineApi('desk', {
   mutate: { http: 'POST /mutate', output: z.object({ sent: Note, received: Note, kept: Note }) },
   submit: { http: 'POST /notes', input: Id, errors: { refused: z.object({ why: z.string() }) } },
   seen: { http: 'GET /seen', output: z.array(z.string()) },

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { implement } from '../../../application/api/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { DeskApi, NoteStoredEvent, RemindJob, StoreApi } from './contracts.ts';
+import { DeskFixtureApi, NoteStoredEvent, RemindJob, StoreApi } from './contracts.ts';
 
-export default implement(DeskApi, {
+export default implement(DeskFixtureApi, {
   uses: { store: StoreApi },
   // The store has a table of the same name, with other columns.
   database: { migrations: ['CREATE TABLE notes (text TEXT NOT NULL)'] },

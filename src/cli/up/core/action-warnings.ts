@@ -44,14 +44,14 @@ function unlistedText(rows: readonly ProcessRow[], meant: readonly ProcessRow[])
   const registry = rows.find(({ role }) => role === 'registry');
   const isAnyListed = meant.some(({ role }) => role === 'service');
   if (registry === undefined || meant.includes(registry) || !isAnyListed) return [];
-  const absence = registryOutageOf(registry.state);
+  const absence = describeRegistryOutage(registry.state);
   return absence === undefined
     ? []
     : [`What starts now is not listed and finds no instance yet: ${withUndoCommand(absence)}`];
 }
 
 /** Explains why the registry is unavailable, and the remedy. Returns undefined if it should be available. */
-export function registryOutageOf(
+export function describeRegistryOutage(
   registry: ProcessState,
 ): Pick<ControlActionResult, 'text' | 'undo'> | undefined {
   if (registry === 'paused')

@@ -1,18 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { type ProcessState, processActions } from '../../../operations/control/index.ts';
 import {
-  actionRefusal,
-  exitText,
+  describeProcessExit,
+  describeSlowStartup,
   formatDuration,
+  processActionRefusal,
   processProblemText,
-  slowStartText,
   supervisorReportText,
 } from './describe.ts';
-import type { ProcessExit, SupervisorReport, SupervisorView } from './supervisor.ts';
+import type { ProcessExit, SupervisedProcessStatus, SupervisorReport } from './supervisor.ts';
 
 const crash: ProcessExit = { pid: 7, code: 1, signal: null, asked: false };
 
-const view = (state: ProcessState, more: Partial<SupervisorView> = {}): SupervisorView => ({
+const view = (
+  state: ProcessState,
+  more: Partial<SupervisedProcessStatus> = {},
+): SupervisedProcessStatus => ({
   state,
   sinceMs: 0,
   pid: state === 'stopped' || state === 'backing-off' ? undefined : 7,
@@ -29,7 +32,7 @@ describe('process status messages', () => {
       instance,
       state: index === 0 ? ('ready' as const) : ('starting' as const),
     }));
-    expect(slowStartText(rows, 15_900)).toBe(
+    expect(describeSlowStartup(rows, 15_900)).toBe(
       '1 of 5 are ready after 15.9 s. Still starting: b-1, b-2, b-3 and 1 more. ' +
         'Wait, or see why: npx holdfast logs b-1 b-2 b-3',
     );
@@ -40,10 +43,10 @@ describe('process status messages', () => {
     [{ ...crash, code: null, signal: 'SIGKILL' }, 'killed by SIGKILL'],
     [{ ...crash, code: null }, 'could not be started'],
   ])('describes the exit %j', (exit, expected) => {
-    expect(exitText(exit)).toBe(expected);
+    expect(describeProcessExit(exit)).toBe(expected);
   });
 
-  it.each<[SupervisorView, string | undefined, string | undefined]>([
+  it.each<[SupervisedProcessStatus, string | undefined, string | undefined]>([
     [view('ready'), 'Error: boom', undefined],
     [
       view('backing-off', { lastExit: crash, failures: 1 }),
@@ -86,7 +89,7 @@ describe('process status messages', () => {
     ] as ProcessState[];
     const table = processActions.map((action) => {
       const cells = states.map((state) => {
-        const refused = actionRefusal('a-1', action, view(state));
+        const refused = processActionRefusal('a-1', action, view(state));
         return refused === undefined ? 'do' : refused.ok ? 'already' : 'no';
       });
       return `${action.padEnd(7)} ${cells.join(' ')}`;

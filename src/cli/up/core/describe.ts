@@ -6,22 +6,25 @@ import type {
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { plural } from '../../terminal/text.ts';
-import type { ProcessExit, SupervisorReport, SupervisorView } from './supervisor.ts';
+import type { ProcessExit, SupervisedProcessStatus, SupervisorReport } from './supervisor.ts';
 
 /** The messages about processes, kept together so that they are consistent. */
 
-export function exitText({ code, signal }: ProcessExit): string {
+export function describeProcessExit({ code, signal }: ProcessExit): string {
   if (signal !== null) return `killed by ${signal}`;
   return code === null ? 'could not be started' : `exited with code ${code}`;
 }
 
 /** Explains why a process is down or unhealthy. Returns undefined if it is healthy. */
-export function processProblemText(view: SupervisorView, reason: string | undefined): string | undefined {
+export function processProblemText(
+  view: SupervisedProcessStatus,
+  reason: string | undefined,
+): string | undefined {
   const { state, failures, lastExit } = view;
   if (lastExit === undefined || failures === 0) return undefined;
   if (['ready', 'ejected', 'paused', 'stopped'].includes(state)) return undefined;
   const why = reason === undefined ? '' : `: ${reason}`;
-  return `${exitText(lastExit)}${failures > 1 ? `, ${failures} times` : ''}${why}`;
+  return `${describeProcessExit(lastExit)}${failures > 1 ? `, ${failures} times` : ''}${why}`;
 }
 
 /** Appends the undo command for a terminal, where the console would show a button. */
@@ -30,10 +33,10 @@ export function withUndoCommand({ text, undo }: Pick<ControlActionResult, 'text'
 }
 
 /** Explains why an action does not apply now. Returns undefined if it does. */
-export function actionRefusal(
+export function processActionRefusal(
   instance: string,
   action: ProcessAction,
-  view: SupervisorView,
+  view: SupervisedProcessStatus,
 ): ControlActionResult | undefined {
   const { state, pid } = view;
   const alive = pid !== undefined;
@@ -90,13 +93,13 @@ export function supervisorReportText(
     case 'stopped':
       return report.exit.code === 0
         ? `${instance} has stopped.`
-        : `${instance} has stopped (${exitText(report.exit)}).`;
+        : `${instance} has stopped (${describeProcessExit(report.exit)}).`;
     case 'ended': {
       const { exit, againInMs } = report;
       if (againInMs === 0) return `${instance} has stopped and starts again.`;
       const because = exit.asked || exit.signal !== null || reason === undefined ? '' : `: ${reason}`;
       const verb = exit.signal === null ? '' : 'was ';
-      return `${instance} ${verb}${exitText(exit)}${because}. It starts again in ${againInMs} ms.`;
+      return `${instance} ${verb}${describeProcessExit(exit)}${because}. It starts again in ${againInMs} ms.`;
     }
     case 'drain-timeout':
       return `${instance} did not stop within ${formatDuration(report.afterMs)}: it is killed.`;
@@ -104,13 +107,13 @@ export function supervisorReportText(
 }
 
 /** Formats how many processes are ready, such as `18 of 20 are ready after 15.8 s`. */
-export function readyText(rows: readonly Pick<ProcessRow, 'state'>[], tookMs: number): string {
+export function describeReadyProcesses(rows: readonly Pick<ProcessRow, 'state'>[], tookMs: number): string {
   const ready = rows.filter(({ state }) => state === 'ready').length;
   return `${ready} of ${rows.length} are ready after ${formatDuration(tookMs)}`;
 }
 
 /** Names the processes that startup still waits for. */
-export function slowStartText(
+export function describeSlowStartup(
   rows: readonly Pick<ProcessRow, 'instance' | 'state'>[],
   tookMs: number,
 ): string {
@@ -118,10 +121,10 @@ export function slowStartText(
   const named = missing.slice(0, limits.slowNamedMax);
   const more = missing.length > named.length ? ` and ${missing.length - named.length} more` : '';
   const logs = `npx holdfast logs ${named.join(' ')}`;
-  return `${readyText(rows, tookMs)}. Still starting: ${named.join(', ')}${more}. Wait, or see why: ${logs}`;
+  return `${describeReadyProcesses(rows, tookMs)}. Still starting: ${named.join(', ')}${more}. Wait, or see why: ${logs}`;
 }
 
-export const stoppedText = ({ stopped, tookMs }: ShutdownResponse): string =>
+export const describeStoppedProcesses = ({ stopped, tookMs }: ShutdownResponse): string =>
   `Stopped ${plural(stopped, 'process', 'processes')} in ${formatDuration(tookMs)}.`;
 
 /** Formats a duration, such as `0.9 s`, `12 s` or `40 ms`. */

@@ -1,6 +1,6 @@
 const routine = /^(?:[\d-]+ [\d:.]+ )?(?:INFO|DEBUG) |^\{.*?"(?:log\.)?level":"(?:info|debug)"/i;
 
-export interface StartupLineOptions {
+export interface StartupLogFilterOptions {
   /** The address of the collector, which starts last: a failed export to it is expected. */
   readonly collector: string | undefined;
   /** The line that names the port is shown, for programs that read the output. */
@@ -8,7 +8,10 @@ export interface StartupLineOptions {
 }
 
 /** Whether a line that a process logs while the topology starts is left out of the output of `up`. */
-export function isRoutineStartupLine(line: string, { collector, keepsPort }: StartupLineOptions): boolean {
+export function isRoutineStartupLine(
+  line: string,
+  { collector, keepsPort }: StartupLogFilterOptions,
+): boolean {
   if (routine.test(line)) return !(keepsPort && /\blistening\b/.test(line));
   // The gateway may start before the registry. A registry that really fails is reported separately.
   if (/The registry says nothing of .*ECONNREFUSED/.test(line)) return true;

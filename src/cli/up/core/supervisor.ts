@@ -55,7 +55,7 @@ export interface ProcessExit {
   readonly asked: boolean;
 }
 
-export interface SupervisorView {
+export interface SupervisedProcessStatus {
   readonly state: ProcessState;
   /** When the state was entered. */
   readonly sinceMs: number;
@@ -102,7 +102,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   #probationMs = 0;
   #lastExit: ProcessExit | undefined;
 
-  view(): SupervisorView {
+  view(): SupervisedProcessStatus {
     return {
       state: this.#state(),
       sinceMs: this.#sinceMs,

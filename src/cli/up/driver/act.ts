@@ -2,8 +2,8 @@ import { setTimeout } from 'node:timers/promises';
 import { unreachable } from '../../../foundation/std/index.ts';
 import type { ControlActionResult, ProcessAction } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
-import { registryOutageOf } from '../core/action-warnings.ts';
-import { actionRefusal, exitText, processProblemText } from '../core/describe.ts';
+import { describeRegistryOutage } from '../core/action-warnings.ts';
+import { describeProcessExit, processActionRefusal, processProblemText } from '../core/describe.ts';
 import type { EjectionAction } from './ejector.ts';
 import type { SupervisedProcess } from './member.ts';
 
@@ -44,7 +44,7 @@ async function act(
 ): Promise<ControlActionResult> {
   const { instance } = member.spec;
   const before = member.view;
-  const refused = actionRefusal(instance, action, before);
+  const refused = processActionRefusal(instance, action, before);
   if (refused !== undefined) return refused;
   const done = (text: string, undo?: string): ControlActionResult => ({ instance, ok: true, text, undo });
   member.send(action);
@@ -90,7 +90,7 @@ async function started(
   const text = `${instance} ${verb} (pid ${pid})`;
   if (known) return { instance, ok: true, text: `${text}.` };
   const unlisted = `${text}, but is not listed by the registry after ${limits.listedWaitMaxMs / 1000} s`;
-  const absence = registry && registryOutageOf(registry.view.state);
+  const absence = registry && describeRegistryOutage(registry.view.state);
   if (absence !== undefined)
     return { instance, ok: false, text: `${unlisted}, because ${absence.text}`, undo: absence.undo };
   const why = `callers do not find it. See: npx holdfast logs ${instance}`;
@@ -101,7 +101,7 @@ async function started(
 function interrupted(member: SupervisedProcess): ControlActionResult {
   const { view, reason } = member;
   const { instance } = member.spec;
-  const problem = processProblemText(view, reason) ?? (view.lastExit && exitText(view.lastExit));
+  const problem = processProblemText(view, reason) ?? (view.lastExit && describeProcessExit(view.lastExit));
   const late = `is not ready after ${limits.readyWaitMaxMs / 1000} s (pid ${view.pid})`;
   const text =
     view.state === 'starting'

@@ -1,28 +1,28 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
+  type ClearFaultsResponse,
   type ControlActionRequest,
   type ControlActionResponse,
   controlPaths,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
-  type HealResponse,
   isConnectionRefused,
-  openResponse,
   type ProcessList,
   requestJson,
   type ShutdownResponse,
-  type StopResponse,
+  type StopDrillResponse,
+  sendControlRequest,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { useClusterCertificate } from '../network.ts';
 import { clusterKeyFile, readClusterKey } from './data-folder.ts';
-import { isSupervisorAlive, type RunRecord, readRunFile } from './run-file.ts';
+import { isSupervisorAlive, readSupervisorPidFile, type SupervisorPidRecord } from './run-file.ts';
 
 /** The client of a running `up`. */
 export interface ControlClient {
-  readonly record: RunRecord;
+  readonly record: SupervisorPidRecord;
   list(): Promise<ProcessList>;
   act(request: ControlActionRequest): Promise<ControlActionResponse>;
   down(): Promise<ShutdownResponse>;
@@ -42,20 +42,20 @@ export interface DrillClient {
   /** Replaces all active faults with this plan. */
   impose(plan: FaultPlan): Promise<unknown>;
   /** Removes every fault that a drill may have injected. */
-  heal(): Promise<HealResponse>;
+  heal(): Promise<ClearFaultsResponse>;
   /** Stops the running drill, whichever client started it. Resolves when all faults are removed. */
-  stop(): Promise<StopResponse>;
+  stop(): Promise<StopDrillResponse>;
 }
 
 export type SupervisorLookup =
   | { readonly kind: 'running'; readonly client: ControlClient; readonly list: ProcessList }
   | { readonly kind: 'nothing' }
   /** `up` was killed, and its processes have ended with it. */
-  | { readonly kind: 'dead'; readonly record: RunRecord }
+  | { readonly kind: 'dead'; readonly record: SupervisorPidRecord }
   /** The process of `up` is alive but does not respond. */
-  | { readonly kind: 'silent'; readonly record: RunRecord }
+  | { readonly kind: 'silent'; readonly record: SupervisorPidRecord }
   /** The cluster key of this `up` is not available. `why` is one sentence. */
-  | { readonly kind: 'locked'; readonly record: RunRecord; readonly why: string }
+  | { readonly kind: 'locked'; readonly record: SupervisorPidRecord; readonly why: string }
   /** The state is unknown: the run file is corrupt, and no `up` repairs it. */
   | { readonly kind: 'unreadable'; readonly error: unknown };
 
@@ -63,7 +63,7 @@ export type SupervisorLookup =
 export async function findRunningSupervisor(folder: string): Promise<SupervisorLookup> {
   const startedMs = performance.now();
   for (;;) {
-    const found = readRunFile(folder);
+    const found = readSupervisorPidFile(folder);
     if (found.kind === 'none') return { kind: 'nothing' };
     const waitedMs = performance.now() - startedMs;
     if (found.kind === 'unreadable') {
@@ -79,7 +79,11 @@ export async function findRunningSupervisor(folder: string): Promise<SupervisorL
   }
 }
 
-async function connectAt(folder: string, record: RunRecord, port: number): Promise<SupervisorLookup> {
+async function connectAt(
+  folder: string,
+  record: SupervisorPidRecord,
+  port: number,
+): Promise<SupervisorLookup> {
   const file = clusterKeyFile(folder);
   try {
     const key = readClusterKey(folder);
@@ -109,7 +113,7 @@ const actWaitMs = ({ action }: ControlActionRequest): number =>
 const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;
 const healWaitMs = limits.healMaxMs + limits.controlTimeoutMs;
 
-function clientOf(record: RunRecord, port: number, key: string): ControlClient {
+function clientOf(record: SupervisorPidRecord, port: number, key: string): ControlClient {
   return {
     record,
     list: () => requestJson({ port, key, path: controlPaths.processes, waitMs: limits.controlTimeoutMs }),
@@ -122,7 +126,7 @@ function clientOf(record: RunRecord, port: number, key: string): ControlClient {
 export function drillClient(port: number, key: string): DrillClient {
   return {
     async hold(body) {
-      const response = await openResponse({ port, key, path: controlPaths.drill, body });
+      const response = await sendControlRequest({ port, key, path: controlPaths.drill, body });
       const lost = new AbortController();
       response.on('close', () => lost.abort()).resume();
       return lost.signal;

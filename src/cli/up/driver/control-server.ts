@@ -12,8 +12,8 @@ import {
   type FaultPlan,
   type ProcessList,
   processActions,
+  type RunningSystemList,
   type ShutdownResponse,
-  type SystemList,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { DrillCoordinator } from './drills.ts';
@@ -26,7 +26,7 @@ export interface ControlOperations {
   down(): Promise<ShutdownResponse>;
   readonly drills: DrillCoordinator;
   /** Lists the running systems and their drills. */
-  systems(): SystemList;
+  systems(): RunningSystemList;
   /** Resolves when the drill has begun. Throws `failed_precondition` when it cannot. */
   startDrill(request: DrillRequest): Promise<object>;
 }

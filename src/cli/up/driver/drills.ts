@@ -2,11 +2,11 @@ import type { ServerResponse } from 'node:http';
 import { setTimeout as pass } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type {
+  ClearFaultsResponse,
   DrillEvent,
   DrillRequest,
   FaultPlan,
-  HealResponse,
-  StopResponse,
+  StopDrillResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { ProcessFleet } from './fleet.ts';
@@ -98,13 +98,13 @@ export class DrillCoordinator {
     await injector.impose(plan, fleet.named(Object.keys(plan)));
   }
 
-  async heal(): Promise<HealResponse> {
+  async heal(): Promise<ClearFaultsResponse> {
     this.requireRunning();
     return { healed: await this.#heal() };
   }
 
   /** Stops the drill, if any, and resolves when everything has recovered or the timeout expires. */
-  async stop(): Promise<StopResponse> {
+  async stop(): Promise<StopDrillResponse> {
     const held = this.#held;
     if (held === undefined) return { stopped: null, healed: true };
     held.response.end();

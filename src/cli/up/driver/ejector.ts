@@ -5,8 +5,8 @@ import {
   requestJson,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
-import { registryOutageOf } from '../core/action-warnings.ts';
-import { actionRefusal } from '../core/describe.ts';
+import { describeRegistryOutage } from '../core/action-warnings.ts';
+import { processActionRefusal } from '../core/describe.ts';
 import type { ProcessFleet } from './fleet.ts';
 import type { SupervisedProcess } from './member.ts';
 
@@ -46,7 +46,7 @@ export class InstanceEjector {
     fleet: ProcessFleet,
   ): Promise<ControlActionResult> {
     const { instance, service, port } = member.spec;
-    const refused = actionRefusal(instance, action, member.view);
+    const refused = processActionRefusal(instance, action, member.view);
     if (refused !== undefined) return refused;
 
     const isEjection = action === 'eject';
@@ -64,7 +64,7 @@ export class InstanceEjector {
     }
 
     await member.until(({ state }) => (state === 'ejected') === isEjection, limits.controlTimeoutMs);
-    const absence = fleet.registry && registryOutageOf(fleet.registry.view.state);
+    const absence = fleet.registry && describeRegistryOutage(fleet.registry.view.state);
     const done = `${instance} is ${isEjection ? 'ejected' : 'back'}`;
     if (absence !== undefined) {
       const text = `${done}, but callers have not been notified yet: ${absence.text}`;

@@ -6,7 +6,7 @@ import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import { suggestName } from '../../terminal/text.ts';
 import { processProblemText } from '../core/describe.ts';
-import type { SupervisorView } from '../core/supervisor.ts';
+import type { SupervisedProcessStatus } from '../core/supervisor.ts';
 import { SupervisedProcess, type SupervisedProcessDependencies } from './member.ts';
 
 /**
@@ -134,7 +134,8 @@ export class ProcessFleet {
 
 /** Waits until each process is ready, or an operator has stopped or paused it. */
 async function settled(members: readonly SupervisedProcess[], waitMs: number): Promise<boolean> {
-  const isCalm = ({ state }: SupervisorView): boolean => ['ready', 'paused', 'stopped'].includes(state);
+  const isCalm = ({ state }: SupervisedProcessStatus): boolean =>
+    ['ready', 'paused', 'stopped'].includes(state);
   const calm = await Promise.all(members.map((member) => member.until(isCalm, Math.max(0, waitMs))));
   return calm.every(Boolean);
 }

@@ -16,7 +16,7 @@ export const typeScriptArguments = [
 ];
 
 /** The additions that options of `up` make to the way a process is launched. */
-export interface LaunchExtras {
+export interface ExtraLaunchOptions {
   readonly nodeOptions?: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
 }
@@ -28,7 +28,7 @@ export interface LaunchExtras {
 export function launchProcess(
   spec: ProcessSpec,
   settings: LaunchSettings,
-  extras: readonly LaunchExtras[] = [],
+  extras: readonly ExtraLaunchOptions[] = [],
 ): ChildProcess {
   const options = extras.flatMap(({ nodeOptions = [] }) => nodeOptions);
   return spawn(process.execPath, [...options, ...nodeArguments(spec)], {

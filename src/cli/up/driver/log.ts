@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
 import type { TerminalOutput } from '../../terminal/output.ts';
 import { LogFile } from './log-file.ts';
-import { type LogSubject, SupervisorLogExporter, supervisorLogName } from './own-logs.ts';
+import { type LoggedServiceInstance, SupervisorLogExporter, supervisorLogName } from './own-logs.ts';
 
 /** Colours of the instances' names, in the order they are given out. Red is left to errors. */
 const paints = ['36', '33', '35', '32', '34', '96', '93', '95', '92', '94'];
@@ -29,7 +29,7 @@ export class CombinedProcessLog {
   }
 
   /** Logs a line of `up` itself. `about` is the instance that the line concerns. */
-  own(text: string, about?: LogSubject, level: 'info' | 'warn' = 'info'): void {
+  own(text: string, about?: LoggedServiceInstance, level: 'info' | 'warn' = 'info'): void {
     this.lines(supervisorLogName, [text]);
     this.ownLogs.send(level, text, about);
   }

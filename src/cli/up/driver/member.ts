@@ -6,12 +6,12 @@ import { limits } from '../../limits.ts';
 import { CrashOutput } from '../core/crash-output.ts';
 import {
   type StatusReport,
+  type SupervisedProcessStatus,
   Supervisor,
   type SupervisorCommand,
   type SupervisorEffect,
   type SupervisorEvent,
   type SupervisorReport,
-  type SupervisorView,
 } from '../core/supervisor.ts';
 import type { OrphanWatchdog } from './guard.ts';
 import { LineSplitter } from './lines.ts';
@@ -49,7 +49,7 @@ export class SupervisedProcess {
     this.#step = drive(this.#core, (effect) => this.#run(effect));
   }
 
-  get view(): SupervisorView {
+  get view(): SupervisedProcessStatus {
     return this.#core.view();
   }
 
@@ -74,7 +74,7 @@ export class SupervisedProcess {
   }
 
   /** Resolves to whether `holds` became true before the timeout. It is evaluated after every event. */
-  until(holds: (view: SupervisorView) => boolean, waitMs: number): Promise<boolean> {
+  until(holds: (view: SupervisedProcessStatus) => boolean, waitMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const settle = (outcome: boolean): void => {
         clearTimeout(timeout);

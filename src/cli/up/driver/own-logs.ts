@@ -5,12 +5,12 @@ import { limits } from '../../limits.ts';
 export const supervisorLogName = 'holdfast';
 
 /** What a line of `up` is about. */
-export interface LogSubject {
+export interface LoggedServiceInstance {
   readonly service: string;
   readonly instance: string;
 }
 
-const itself: LogSubject = { service: supervisorLogName, instance: supervisorLogName };
+const itself: LoggedServiceInstance = { service: supervisorLogName, instance: supervisorLogName };
 
 /**
  * Exports the log lines of `up` to the services' log endpoint. A line about an instance is attributed to that
@@ -23,7 +23,7 @@ export class SupervisorLogExporter {
   readonly #exporters = new Map<string, Exporter>();
   #isOpen = false;
 
-  send(level: LogRecord['level'], text: string, about: LogSubject = itself): void {
+  send(level: LogRecord['level'], text: string, about: LoggedServiceInstance = itself): void {
     const message = about === itself ? ` ${text}` : ` holdfast up: ${text}`;
     const record = { wallMs: Date.now(), level, text: message, fields: {}, bound: {}, trace: undefined };
     void this.#opened.promise.then((create) => {

@@ -6,7 +6,7 @@ import { commandLineOf, isProcessRunning, readOsProcessDetails } from './process
  * shell and `up` behind, although the user meant to stop everything. A plain parent shell is not watched,
  * because an `up` in the background outlives it on purpose.
  */
-export function watchParents(env: NodeJS.ProcessEnv, lost: () => void): () => void {
+export function watchParentProcesses(env: NodeJS.ProcessEnv, lost: () => void): () => void {
   const watched = watchedParents(env).map((pid) => ({
     pid,
     startTicks: readOsProcessDetails(pid)?.startTicks,
@@ -27,13 +27,13 @@ export function watchParents(env: NodeJS.ProcessEnv, lost: () => void): () => vo
 export const launcherVariable = 'HOLDFAST_LAUNCHER';
 
 /** Whether `up` was started by a package manager's script or by bin.mjs, which forward signals. */
-export function underLauncher(env: NodeJS.ProcessEnv): boolean {
+export function isStartedByLauncher(env: NodeJS.ProcessEnv): boolean {
   return env.npm_lifecycle_event !== undefined || env[launcherVariable] === String(process.ppid);
 }
 
 /** Returns the ancestors up to the package manager, nearest first, or else only the parent. */
 function watchedParents(env: NodeJS.ProcessEnv): number[] {
-  if (!underLauncher(env)) return [];
+  if (!isStartedByLauncher(env)) return [];
   const chain: number[] = [];
   let pid = process.ppid;
   while (pid > 1 && chain.length < limits.parentsMax) {

@@ -12,10 +12,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   claimDataFolder,
-  type RunRecord,
   releaseDataFolder,
-  runFilePathOf,
-  writeRunRecord,
+  type SupervisorPidRecord,
+  supervisorPidFilePath,
+  writeSupervisorPidFile,
 } from './run-file.ts';
 
 let folder: string;
@@ -24,7 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const record = (id: string, pid = process.pid): RunRecord => ({
+const record = (id: string, pid = process.pid): SupervisorPidRecord => ({
   id,
   pid,
   startedAt: '2026-01-01T00:00:00Z',
@@ -33,13 +33,13 @@ const record = (id: string, pid = process.pid): RunRecord => ({
 /** No process has this pid, because pids end at 2^22. */
 const deadPid = 2 ** 22 + 1;
 const claim = (id: string) => claimDataFolder(folder, record(id), () => Promise.resolve(true));
-const written = (): unknown => JSON.parse(readFileSync(runFilePathOf(folder), 'utf8'));
+const written = (): unknown => JSON.parse(readFileSync(supervisorPidFilePath(folder), 'utf8'));
 
 describe('claimFolder', () => {
   it('grants the folder to one owner, and to the next once that owner is dead', async () => {
     expect(await claim('a')).toEqual({ ok: true, replaced: undefined });
     expect(await claim('b')).toEqual({ ok: false, holder: record('a') });
-    writeFileSync(runFilePathOf(folder), JSON.stringify(record('a', deadPid)));
+    writeFileSync(supervisorPidFilePath(folder), JSON.stringify(record('a', deadPid)));
     expect(await claim('b')).toEqual({ ok: true, replaced: record('a', deadPid) });
     releaseDataFolder(folder, 'a');
     expect(written()).toEqual(record('b'));
@@ -48,29 +48,29 @@ describe('claimFolder', () => {
   });
 
   it('fails when a dead record cannot be moved away', async () => {
-    writeFileSync(runFilePathOf(folder), JSON.stringify(record('a', deadPid)));
-    mkdirSync(`${runFilePathOf(folder)}.b.dead`);
+    writeFileSync(supervisorPidFilePath(folder), JSON.stringify(record('a', deadPid)));
+    mkdirSync(`${supervisorPidFilePath(folder)}.b.dead`);
     await expect(claim('b')).rejects.toMatchObject({ code: 'EISDIR' });
-    mkdirSync(`${runFilePathOf(folder)}.c`);
+    mkdirSync(`${supervisorPidFilePath(folder)}.c`);
     await expect(claim('c')).rejects.toThrow();
   });
 
   it('fails when the record cannot be read at all', async () => {
-    mkdirSync(runFilePathOf(folder));
+    mkdirSync(supervisorPidFilePath(folder));
     await expect(claim('a')).rejects.toMatchObject({ code: 'EISDIR' });
     expect(readdirSync(folder)).toEqual(['up.json']);
   });
 
   it('waits for the owner to repair a corrupt record', async () => {
     await claim('a');
-    writeFileSync(runFilePathOf(folder), '{"id":');
+    writeFileSync(supervisorPidFilePath(folder), '{"id":');
     const claimed = claim('b');
-    expect(writeRunRecord(folder, record('a'))).toBe(true);
+    expect(writeSupervisorPidFile(folder, record('a'))).toBe(true);
     expect(await claimed).toEqual({ ok: false, holder: record('a') });
   });
 
   it('replaces a corrupt record that no owner repairs', async () => {
-    writeFileSync(runFilePathOf(folder), 'x');
+    writeFileSync(supervisorPidFilePath(folder), 'x');
     expect(await claim('a')).toEqual({ ok: true, replaced: undefined });
   });
 });
@@ -80,23 +80,23 @@ describe('writeRunRecord', () => {
     await claim('a');
     const steps = [
       () => {},
-      () => writeFileSync(runFilePathOf(folder), ''),
-      () => writeFileSync(runFilePathOf(folder), JSON.stringify({ ...record('a'), port: 1 })),
-      () => unlinkSync(runFilePathOf(folder)),
+      () => writeFileSync(supervisorPidFilePath(folder), ''),
+      () => writeFileSync(supervisorPidFilePath(folder), JSON.stringify({ ...record('a'), port: 1 })),
+      () => unlinkSync(supervisorPidFilePath(folder)),
     ];
     for (const spoil of steps) {
       spoil();
-      expect(writeRunRecord(folder, { ...record('a'), port: 7 })).toBe(true);
+      expect(writeSupervisorPidFile(folder, { ...record('a'), port: 7 })).toBe(true);
       expect(written()).toEqual({ ...record('a'), port: 7 });
     }
-    expect(writeRunRecord(folder, record('b'))).toBe(false);
+    expect(writeSupervisorPidFile(folder, record('b'))).toBe(false);
     expect(written()).toMatchObject({ id: 'a' });
     expect(readdirSync(folder)).toEqual(['up.json']);
   });
 
   it('leaves no temporary file behind when it fails', async () => {
-    mkdirSync(runFilePathOf(folder));
-    expect(() => writeRunRecord(folder, record('a'))).toThrow();
+    mkdirSync(supervisorPidFilePath(folder));
+    expect(() => writeSupervisorPidFile(folder, record('a'))).toThrow();
     expect(readdirSync(folder)).toEqual(['up.json']);
   });
 });

@@ -9,7 +9,7 @@ import { isProcessRunning } from './processes.ts';
  * one of two concurrent starts gets the folder. A killed `up` leaves it behind, and the next may replace it.
  * A running `up` rewrites it if it is removed or corrupted, and a reader that cannot parse it waits for that.
  */
-export interface RunRecord {
+export interface SupervisorPidRecord {
   /** Random, new at every `up`. */
   readonly id: string;
   readonly pid: number;
@@ -23,23 +23,23 @@ export interface RunRecord {
   readonly tls?: Readonly<Record<string, string>> | undefined;
 }
 
-export type FolderClaim =
+export type DataFolderClaimResult =
   /** `replaced` is the record of a killed `up`, whose processes may still be exiting. */
-  | { readonly ok: true; readonly replaced: RunRecord | undefined }
-  | { readonly ok: false; readonly holder: RunRecord };
+  | { readonly ok: true; readonly replaced: SupervisorPidRecord | undefined }
+  | { readonly ok: false; readonly holder: SupervisorPidRecord };
 
-export type RunFile =
-  | { readonly kind: 'record'; readonly record: RunRecord }
+export type PidFileReadResult =
+  | { readonly kind: 'record'; readonly record: SupervisorPidRecord }
   | { readonly kind: 'none' }
   | { readonly kind: 'unreadable'; readonly error: unknown };
 
-export const runFilePathOf = (folder: string): string => join(folder, 'up.json');
+export const supervisorPidFilePath = (folder: string): string => join(folder, 'up.json');
 
-export function readRunFile(folder: string): RunFile {
-  return parse(runFilePathOf(folder));
+export function readSupervisorPidFile(folder: string): PidFileReadResult {
+  return parse(supervisorPidFilePath(folder));
 }
 
-export function isSupervisorAlive({ pid, startTicks }: RunRecord): boolean {
+export function isSupervisorAlive({ pid, startTicks }: SupervisorPidRecord): boolean {
   return isProcessRunning(pid, startTicks);
 }
 
@@ -49,15 +49,15 @@ export function isSupervisorAlive({ pid, startTicks }: RunRecord): boolean {
  */
 export async function claimDataFolder(
   folder: string,
-  record: RunRecord,
-  responds: (holder: RunRecord) => Promise<boolean>,
-): Promise<FolderClaim> {
+  record: SupervisorPidRecord,
+  responds: (holder: SupervisorPidRecord) => Promise<boolean>,
+): Promise<DataFolderClaimResult> {
   const startedMs = performance.now();
-  let replaced: RunRecord | undefined;
+  let replaced: SupervisorPidRecord | undefined;
   // Each iteration claims the folder, finds a live owner, waits for a corrupt record, or removes a stale one.
   for (;;) {
     if (place(folder, record, tryLink)) return { ok: true, replaced };
-    const found = readRunFile(folder);
+    const found = readSupervisorPidFile(folder);
     const holder = found.kind === 'record' ? found.record : undefined;
     if (holder !== undefined && isSupervisorAlive(holder) && (await responds(holder)))
       return { ok: false, holder };
@@ -78,8 +78,8 @@ export async function claimDataFolder(
  * Writes the owner's record unless it is already there. Returns false, and leaves the file alone, if another
  * `up` now owns the folder.
  */
-export function writeRunRecord(folder: string, record: RunRecord): boolean {
-  const found = readRunFile(folder);
+export function writeSupervisorPidFile(folder: string, record: SupervisorPidRecord): boolean {
+  const found = readSupervisorPidFile(folder);
   if (found.kind === 'none') return place(folder, record, tryLink);
   if (found.kind === 'record') {
     if (found.record.id !== record.id) return false;
@@ -90,10 +90,10 @@ export function writeRunRecord(folder: string, record: RunRecord): boolean {
 }
 
 /** Rewrites the run file whenever it is removed or corrupted, until the returned function is called. */
-export function keepRunRecord(folder: string, record: RunRecord): () => void {
+export function maintainSupervisorPidFile(folder: string, record: SupervisorPidRecord): () => void {
   const timer = setInterval(() => {
     try {
-      writeRunRecord(folder, record);
+      writeSupervisorPidFile(folder, record);
     } catch {
       // The write is retried. Until then, other commands report that `up` does not respond.
     }
@@ -104,10 +104,10 @@ export function keepRunRecord(folder: string, record: RunRecord): () => void {
 
 /** Releases the folder, if this `up` still owns it. */
 export function releaseDataFolder(folder: string, id: string): void {
-  const found = readRunFile(folder);
+  const found = readSupervisorPidFile(folder);
   if (found.kind !== 'record' || found.record.id !== id) return;
   try {
-    unlinkSync(runFilePathOf(folder));
+    unlinkSync(supervisorPidFilePath(folder));
   } catch {
     // A failure is harmless, because the next `up` detects that this process has exited.
   }
@@ -118,9 +118,9 @@ export function releaseDataFolder(folder: string, id: string): void {
  * meanwhile, that newer record is restored.
  */
 function setAside(folder: string, deadId: string | undefined, ownId: string): boolean {
-  const aside = `${runFilePathOf(folder)}.${ownId}.dead`;
+  const aside = `${supervisorPidFilePath(folder)}.${ownId}.dead`;
   try {
-    renameSync(runFilePathOf(folder), aside);
+    renameSync(supervisorPidFilePath(folder), aside);
   } catch (error) {
     // Another `up` removed the record first.
     if (codeOf(error) === 'ENOENT') return false;
@@ -128,17 +128,21 @@ function setAside(folder: string, deadId: string | undefined, ownId: string): bo
   }
   const moved = parse(aside);
   const removed = (moved.kind === 'record' ? moved.record.id : undefined) === deadId;
-  if (!removed) tryLink(aside, runFilePathOf(folder));
+  if (!removed) tryLink(aside, supervisorPidFilePath(folder));
   unlinkSync(aside);
   return removed;
 }
 
 /** Writes a temporary file and renames or links it into place, so that no reader sees a partial record. */
-function place<T>(folder: string, record: RunRecord, move: (draft: string, file: string) => T): T {
-  const draft = `${runFilePathOf(folder)}.${record.id}`;
+function place<T>(
+  folder: string,
+  record: SupervisorPidRecord,
+  move: (draft: string, file: string) => T,
+): T {
+  const draft = `${supervisorPidFilePath(folder)}.${record.id}`;
   try {
     writeFileSync(draft, text(record), { mode: 0o600 });
-    return move(draft, runFilePathOf(folder));
+    return move(draft, supervisorPidFilePath(folder));
   } finally {
     rmSync(draft, { force: true });
   }
@@ -155,13 +159,13 @@ function tryLink(from: string, to: string): boolean {
   }
 }
 
-const text = (record: RunRecord): string => `${JSON.stringify(record, undefined, 2)}\n`;
+const text = (record: SupervisorPidRecord): string => `${JSON.stringify(record, undefined, 2)}\n`;
 
-function parse(file: string): RunFile {
+function parse(file: string): PidFileReadResult {
   try {
-    const record = JSON.parse(readFileSync(file, 'utf8')) as Partial<RunRecord> | null;
+    const record = JSON.parse(readFileSync(file, 'utf8')) as Partial<SupervisorPidRecord> | null;
     const known = typeof record?.id === 'string' && Number.isInteger(record.pid);
-    if (known) return { kind: 'record', record: record as RunRecord };
+    if (known) return { kind: 'record', record: record as SupervisorPidRecord };
     return { kind: 'unreadable', error: new Error('it is not the record of a holdfast up') };
   } catch (error) {
     const missing = ['ENOENT', 'ENOTDIR'].includes(codeOf(error) ?? '');

@@ -1,6 +1,6 @@
 import { exitCodes } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
-import { underLauncher } from './parents.ts';
+import { isStartedByLauncher } from './parents.ts';
 
 export type StopSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
@@ -14,7 +14,7 @@ export function onStopSignals(
   first: (signal: StopSignal) => void,
   second: () => void,
 ): () => void {
-  const sameMs = underLauncher(env) ? limits.sameSignalUnderNpmMs : limits.sameSignalMs;
+  const sameMs = isStartedByLauncher(env) ? limits.sameSignalUnderNpmMs : limits.sameSignalMs;
   let firstMs: number | undefined;
   const got = (signal: StopSignal): void => {
     const nowMs = performance.now();

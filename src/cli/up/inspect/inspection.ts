@@ -3,7 +3,7 @@ import { extname, join } from 'node:path';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
-import type { LaunchExtras } from '../driver/launch.ts';
+import type { ExtraLaunchOptions } from '../driver/launch.ts';
 import { assignPorts } from '../driver/ports.ts';
 import { loopback } from '../options.ts';
 import { inspectClockVariable, PausableClock } from './pausable-clock.ts';
@@ -57,7 +57,7 @@ export class InspectorSession {
     this.#clock = new PausableClock(file, 'w+');
   }
 
-  extrasFor(spec: ProcessSpec): LaunchExtras {
+  extrasFor(spec: ProcessSpec): ExtraLaunchOptions {
     if (spec.role === 'engine') return {};
     const inspect = spec === this.#target ? [`--inspect=${this.#address}`] : [];
     return {

@@ -3,7 +3,7 @@
 
 import { registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { enableTypeScript, findSource } from '../../../foundation/typescript/index.ts';
+import { enableTypeScript, resolveSourceFile } from '../../../foundation/typescript/index.ts';
 
 const files = new Set<string>();
 /** The entry point, then the targets of `import('./literal')`, which linking does not follow. */
@@ -17,7 +17,7 @@ registerHooks({
     const loaded = next(url, context);
     const code = String(loaded.source).replace(/^\s*(\/\/|\/?\*).*/gm, '');
     for (const [, lazy = ''] of code.matchAll(/\bawait import\(['"]([^'"]+)['"]\)/g)) {
-      const target = findSource(lazy, fileURLToPath(url));
+      const target = resolveSourceFile(lazy, fileURLToPath(url));
       if (target !== undefined) entries.add(pathToFileURL(target).href);
       else if (/^\..*\.[cm]?[jt]s$/.test(lazy)) entries.add(new URL(lazy, url).href);
     }

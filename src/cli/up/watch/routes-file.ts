@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
 import { replaceFile } from '../../replace-file.ts';
-import type { LaunchExtras } from '../driver/launch.ts';
+import type { ExtraLaunchOptions } from '../driver/launch.ts';
 
 const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
 
@@ -21,7 +21,7 @@ export class RoutesFile {
     this.#file = join(dataFolder, 'watched-gateway.json');
   }
 
-  extrasFor({ role }: ProcessSpec): LaunchExtras {
+  extrasFor({ role }: ProcessSpec): ExtraLaunchOptions {
     return role === 'gateway' ? { variables: { [fileVariable]: this.#file } } : {};
   }
 

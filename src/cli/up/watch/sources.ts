@@ -6,7 +6,7 @@ import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/in
 import { limits } from '../../limits.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */
-export interface ServiceSources {
+export interface ServiceSourceFiles {
   readonly files: readonly string[];
   readonly error: string | undefined;
 }
@@ -29,7 +29,7 @@ export async function checkServiceSources(
   { main, program }: ProcessSpec,
   folder: string,
   changed: ReadonlySet<string>,
-): Promise<ServiceSources> {
+): Promise<ServiceSourceFiles> {
   if (program?.command === undefined)
     return importedFiles(resolve(folder, program?.module ?? fileURLToPath(main)));
   const files = commandFiles(program.command, program.watch, folder);
@@ -42,13 +42,13 @@ export async function checkServiceSources(
 }
 
 /** Finds and checks the files that a module imports, and the module itself. */
-export async function importedFiles(file: string): Promise<ServiceSources> {
+export async function importedFiles(file: string): Promise<ServiceSourceFiles> {
   const { message = [], error } = await run([process.execPath, link, file]);
   return { files: message as readonly string[], error };
 }
 
 /** Loads the config again. Resolves to the gateway's configuration, or to a description of what is wrong. */
-export async function loadGateway(
+export async function reloadGatewayConfig(
   file: string,
   systems: readonly string[],
 ): Promise<GatewayConfig | string> {

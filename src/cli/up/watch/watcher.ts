@@ -8,7 +8,12 @@ import type { ProcessFleet } from '../driver/fleet.ts';
 import type { SupervisedProcess } from '../driver/member.ts';
 import type { UpOptions } from '../options.ts';
 import type { RoutesFile } from './routes-file.ts';
-import { checkServiceSources, importedFiles, loadGateway, type ServiceSources } from './sources.ts';
+import {
+  checkServiceSources,
+  importedFiles,
+  reloadGatewayConfig,
+  type ServiceSourceFiles,
+} from './sources.ts';
 
 export interface WatchOptions extends Pick<UpOptions, 'configFile' | 'systems'> {
   readonly routes: RoutesFile | undefined;
@@ -26,10 +31,10 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(file);
 export class SourceWatcher {
   readonly #fleet: ProcessFleet;
   readonly #options: WatchOptions;
-  #config: ServiceSources = { files: [], error: undefined };
+  #config: ServiceSourceFiles = { files: [], error: undefined };
   readonly #folder: string;
   readonly #services: ReadonlyMap<string, readonly SupervisedProcess[]>;
-  readonly #sources = new Map<string, ServiceSources>();
+  readonly #sources = new Map<string, ServiceSourceFiles>();
   /** Folders are watched, because editors replace a file on save, which ends a watch on the file itself. */
   readonly #watches = new Map<string, FSWatcher>();
   #changed = new Set<string>();
@@ -65,7 +70,7 @@ export class SourceWatcher {
     this.#work = this.#work.then(work).catch((error) => this.#say(`--watch: ${describeError(error)}`));
   }
 
-  async #inspect(service: string, changed: ReadonlySet<string>): Promise<ServiceSources> {
+  async #inspect(service: string, changed: ReadonlySet<string>): Promise<ServiceSourceFiles> {
     const { spec } = must(this.#services.get(service)?.[0], 'an instance');
     const { files, error } = await checkServiceSources(spec, this.#folder, changed);
     // The earlier files stay watched, because a failed check may not have reached all of them.
@@ -135,7 +140,7 @@ export class SourceWatcher {
       files.includes(file) || (error !== undefined && isModule(file));
     if (routes === undefined || this.#options.isStopping() || ![...changed].some(isCause)) return;
     await this.#inspectConfig();
-    const gateway = await loadGateway(this.#options.configFile, systems);
+    const gateway = await reloadGatewayConfig(this.#options.configFile, systems);
     if (typeof gateway === 'string') {
       this.#say(`The gateway keeps its routes:\n${gateway}`);
     } else if (routes.write(gateway)) this.#say('The gateway gets the new routes.');

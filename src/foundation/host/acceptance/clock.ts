@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Clock } from '../clock.ts';
-import { type MakeStage, type Stage, withStage } from './stage.ts';
+import { type MakeStage, type Stage, withTestEnvironment } from './stage.ts';
 
 export interface ClockStage extends Stage {
   readonly clock: Clock;
@@ -9,19 +9,28 @@ export interface ClockStage extends Stage {
 /** Registers the tests that every `Clock` must pass. */
 export function clockAcceptance(name: string, make: MakeStage<ClockStage>): void {
   describe(`Clock: ${name}`, () => {
-    it('advances monotonic time and never goes back', withStage(make, neverGoesBack));
-    it('reports a plausible wall time that advances', withStage(make, showsWallTime));
-    it('fires a timer once, after setTimer has returned', withStage(make, firesOnceLater));
-    it('never fires early', withStage(make, neverFiresEarly));
-    it('fires timers in the order they are due', withStage(make, firesInDueOrder));
-    it('fires timers of the same moment in the order they were set', withStage(make, keepsOrderOfSetting));
-    it('does not fire a cancelled timer', withStage(make, cancelledDoesNotFire));
-    it('lets a timer cancel another that is due', withStage(make, cancelsAmongDue));
-    it('tolerates cancel after firing, twice, and inside the callback', withStage(make, cancelIsHarmless));
-    it('treats a negative delay as zero', withStage(make, negativeIsZero));
-    it('does not fire a timer with a huge or infinite delay early', withStage(make, farIsNotNow));
-    it('lets a timer set the next one', withStage(make, chains));
-    it('fires only the live timer among thousands of cancelled ones', withStage(make, manyCancelled));
+    it('advances monotonic time and never goes back', withTestEnvironment(make, neverGoesBack));
+    it('reports a plausible wall time that advances', withTestEnvironment(make, showsWallTime));
+    it('fires a timer once, after setTimer has returned', withTestEnvironment(make, firesOnceLater));
+    it('never fires early', withTestEnvironment(make, neverFiresEarly));
+    it('fires timers in the order they are due', withTestEnvironment(make, firesInDueOrder));
+    it(
+      'fires timers of the same moment in the order they were set',
+      withTestEnvironment(make, keepsOrderOfSetting),
+    );
+    it('does not fire a cancelled timer', withTestEnvironment(make, cancelledDoesNotFire));
+    it('lets a timer cancel another that is due', withTestEnvironment(make, cancelsAmongDue));
+    it(
+      'tolerates cancel after firing, twice, and inside the callback',
+      withTestEnvironment(make, cancelIsHarmless),
+    );
+    it('treats a negative delay as zero', withTestEnvironment(make, negativeIsZero));
+    it('does not fire a timer with a huge or infinite delay early', withTestEnvironment(make, farIsNotNow));
+    it('lets a timer set the next one', withTestEnvironment(make, chains));
+    it(
+      'fires only the live timer among thousands of cancelled ones',
+      withTestEnvironment(make, manyCancelled),
+    );
   });
 }
 

@@ -11,7 +11,7 @@ import {
 import type { DiskStage } from './disk-stage.ts';
 import { expectEqualBytes, patternBytes } from './network-pair.ts';
 
-export async function readsWrittenBytes(stage: DiskStage): Promise<void> {
+export async function testFileReadsWrittenBytes(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   const bytes = patternBytes(5000, 1);
   await expectDiskSuccess<void>(stage, (done) => file.write(0, bytes, done));
@@ -37,7 +37,7 @@ export async function readsWrittenBytes(stage: DiskStage): Promise<void> {
   await close(stage, file);
 }
 
-export async function fillsGapsInFiles(stage: DiskStage): Promise<void> {
+export async function testFileGapsAreFilled(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await expectDiskSuccess<void>(stage, (done) => file.write(10, new Uint8Array([7]), done));
   const bytes = await expectDiskSuccess<Uint8Array>(stage, (done) => file.read(0, 100, done));
@@ -45,7 +45,7 @@ export async function fillsGapsInFiles(stage: DiskStage): Promise<void> {
   await close(stage, file);
 }
 
-export async function truncatesFiles(stage: DiskStage): Promise<void> {
+export async function testFileTruncation(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await expectDiskSuccess<void>(stage, (done) => file.write(0, new Uint8Array([1, 2, 3, 4, 5, 6]), done));
   await expectDiskSuccess<void>(stage, (done) => file.truncate(3, done));
@@ -58,7 +58,7 @@ export async function truncatesFiles(stage: DiskStage): Promise<void> {
   await close(stage, file);
 }
 
-export async function keepsContentsOnReopen(stage: DiskStage): Promise<void> {
+export async function testFileContentsAfterReopen(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/file`;
   await writeTextFile(stage, path, 'kept');
   for (const create of [true, false]) {
@@ -69,7 +69,7 @@ export async function keepsContentsOnReopen(stage: DiskStage): Promise<void> {
   expect(await readTextFile(stage, path)).toBe('kept');
 }
 
-export async function sharesContentsBetweenHandles(stage: DiskStage): Promise<void> {
+export async function testFileHandlesShareContents(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/file`;
   const one = await openFile(stage, path);
   const other = await openFile(stage, path, false);
@@ -82,7 +82,7 @@ export async function sharesContentsBetweenHandles(stage: DiskStage): Promise<vo
   await close(stage, other);
 }
 
-export async function acceptsZeroLength(stage: DiskStage): Promise<void> {
+export async function testZeroLengthFileIo(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await expectDiskSuccess<void>(stage, (done) => file.write(100, new Uint8Array(0), done));
   expect(await expectDiskSuccess<number>(stage, (done) => file.size(done))).toBe(0);
@@ -91,7 +91,7 @@ export async function acceptsZeroLength(stage: DiskStage): Promise<void> {
   await close(stage, file);
 }
 
-export async function writesMegabytes(stage: DiskStage): Promise<void> {
+export async function testLargeFileWrite(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/file`;
   const bytes = patternBytes(5_000_000, 2);
   const file = await openFile(stage, path);
@@ -104,7 +104,7 @@ export async function writesMegabytes(stage: DiskStage): Promise<void> {
   await close(stage, again);
 }
 
-export async function handlesConcurrentOperations(stage: DiskStage): Promise<void> {
+export async function testConcurrentFileOperations(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   const bytes = patternBytes(64 * 1000, 3);
   const writes = Array.from({ length: 64 }, (_, index) =>
@@ -126,7 +126,7 @@ export async function handlesConcurrentOperations(stage: DiskStage): Promise<voi
   await close(stage, file);
 }
 
-export async function syncsFiles(stage: DiskStage): Promise<void> {
+export async function testFileSync(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await expectDiskSuccess<void>(stage, (done) => file.sync(done));
   await expectDiskSuccess<void>(stage, (done) => file.write(0, patternBytes(1000, 4), done));
@@ -137,7 +137,7 @@ export async function syncsFiles(stage: DiskStage): Promise<void> {
   await close(stage, file);
 }
 
-export async function writesThrough(stage: DiskStage): Promise<void> {
+export async function testWriteThroughFile(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/file`;
   const options = { create: true, writeThrough: true };
   const file = await expectDiskSuccess<DiskFile>(stage, (done) => stage.disk.open(path, options, done));
@@ -160,7 +160,7 @@ export async function writesThrough(stage: DiskStage): Promise<void> {
   await close(stage, again);
 }
 
-export async function failsOnClosedFile(stage: DiskStage): Promise<void> {
+export async function testClosedFileErrors(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await close(stage, file);
   await expectDiskFailure<number>(stage, 'closed', (done) => file.size(done));
@@ -171,7 +171,7 @@ export async function failsOnClosedFile(stage: DiskStage): Promise<void> {
   await expectDiskFailure<void>(stage, 'closed', (done) => file.close(done));
 }
 
-export async function closesAfterPendingOperations(stage: DiskStage): Promise<void> {
+export async function testFileCloseAwaitsPendingIo(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/file`;
   const file = await openFile(stage, path);
   const order: string[] = [];

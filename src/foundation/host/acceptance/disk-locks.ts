@@ -3,7 +3,7 @@ import type { DiskLock } from '../disk.ts';
 import { expectDiskFailure, expectDiskSuccess, listFolder, startDiskOperation } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
 
-export async function allowsOneLockHolder(stage: DiskStage): Promise<void> {
+export async function testFileLockIsExclusive(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/lock`;
   for (let round = 0; round < 3; round++) {
     const first = await take(stage, path);
@@ -16,7 +16,7 @@ export async function allowsOneLockHolder(stage: DiskStage): Promise<void> {
   }
 }
 
-export async function locksFilesIndependently(stage: DiskStage): Promise<void> {
+export async function testFileLocksAreIndependent(stage: DiskStage): Promise<void> {
   const one = startDiskOperation<DiskLock>(stage, (done) => stage.disk.lock(`${stage.folder}/one`, done));
   const other = startDiskOperation<DiskLock>(stage, (done) =>
     stage.disk.lock(`${stage.folder}/other`, done),
@@ -28,7 +28,7 @@ export async function locksFilesIndependently(stage: DiskStage): Promise<void> {
   }
 }
 
-export async function failsInMissingFolder(stage: DiskStage): Promise<void> {
+export async function testFileLockInMissingFolder(stage: DiskStage): Promise<void> {
   await expectDiskFailure(stage, 'not-found', (done) => stage.disk.lock(`${stage.folder}/none/lock`, done));
 }
 

@@ -9,7 +9,7 @@ import {
 } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
 
-export async function makesFolders(stage: DiskStage): Promise<void> {
+export async function testFolderCreation(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   const deep = `${folder}/a/b/c`;
   await expectDiskSuccess<void>(stage, (done) => disk.makeDirectory(deep, done));
@@ -23,7 +23,7 @@ export async function makesFolders(stage: DiskStage): Promise<void> {
   expect(await readTextFile(stage, `${deep}/file`)).toBe('deep');
 }
 
-export async function refusesFolderOverFile(stage: DiskStage): Promise<void> {
+export async function testFolderOverFileFails(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   await writeTextFile(stage, `${folder}/file`, 'x');
   await expectDiskFailure<void>(stage, 'exists', (done) => disk.makeDirectory(`${folder}/file`, done));
@@ -33,7 +33,7 @@ export async function refusesFolderOverFile(stage: DiskStage): Promise<void> {
   expect(await readTextFile(stage, `${folder}/file`)).toBe('x');
 }
 
-export async function listsFolderEntries(stage: DiskStage): Promise<void> {
+export async function testFolderListing(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   expect(await listFolder(stage, folder)).toEqual([]);
   const names = ['one', 'two words', 'Ünïcødé-☃', '.hidden', 'x'.repeat(200)];
@@ -48,7 +48,7 @@ export async function listsFolderEntries(stage: DiskStage): Promise<void> {
   );
 }
 
-export async function opensExistingFilesOnly(stage: DiskStage): Promise<void> {
+export async function testOpenRequiresExistingFile(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   const path = `${folder}/file`;
   await expectDiskFailure(stage, 'not-found', (done) => disk.open(path, { create: false }, done));
@@ -65,13 +65,13 @@ export async function opensExistingFilesOnly(stage: DiskStage): Promise<void> {
   );
 }
 
-export async function refusesToOpenFolder(stage: DiskStage): Promise<void> {
+export async function testOpeningFolderFails(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   await expectDiskFailure(stage, 'denied', (done) => disk.open(folder, { create: false }, done));
   await expectDiskFailure(stage, 'denied', (done) => disk.open(folder, { create: true }, done));
 }
 
-export async function renamesAtomically(stage: DiskStage): Promise<void> {
+export async function testAtomicFileRename(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   await writeTextFile(stage, `${folder}/new`, 'new bytes');
   await writeTextFile(stage, `${folder}/current`, 'old');
@@ -90,7 +90,7 @@ export async function renamesAtomically(stage: DiskStage): Promise<void> {
   expect(await readTextFile(stage, `${folder}/current`)).toBe('new bytes');
 }
 
-export async function renamesBetweenFolders(stage: DiskStage): Promise<void> {
+export async function testRenameBetweenFolders(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   for (const name of ['left', 'right', 'empty']) {
     await expectDiskSuccess<void>(stage, (done) => disk.makeDirectory(`${folder}/${name}`, done));
@@ -106,7 +106,7 @@ export async function renamesBetweenFolders(stage: DiskStage): Promise<void> {
   expect(await readTextFile(stage, `${folder}/empty/other`)).toBe('moved');
 }
 
-export async function refusesRenames(stage: DiskStage): Promise<void> {
+export async function testInvalidRenamesFail(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   await expectDiskFailure<void>(stage, 'not-found', (done) =>
     disk.rename(`${folder}/none`, `${folder}/x`, done),
@@ -132,7 +132,7 @@ export async function refusesRenames(stage: DiskStage): Promise<void> {
   expect(await listFolder(stage, folder)).toEqual(['file', 'full', 'other']);
 }
 
-export async function removesFilesAndFolders(stage: DiskStage): Promise<void> {
+export async function testFileAndFolderRemoval(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   await writeTextFile(stage, `${folder}/file`, 'x');
   await expectDiskSuccess<void>(stage, (done) => disk.makeDirectory(`${folder}/full/below`, done));
@@ -144,7 +144,7 @@ export async function removesFilesAndFolders(stage: DiskStage): Promise<void> {
   expect(await listFolder(stage, folder)).toEqual([]);
 }
 
-export async function keepsRemovedFileUsable(stage: DiskStage): Promise<void> {
+export async function testRemovedFileStaysUsable(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   await writeTextFile(stage, `${folder}/file`, 'still here');
   const file = await openFile(stage, `${folder}/file`, false);
@@ -157,7 +157,7 @@ export async function keepsRemovedFileUsable(stage: DiskStage): Promise<void> {
   expect(await readTextFile(stage, `${folder}/file`)).toBe('another');
 }
 
-export async function syncsFolder(stage: DiskStage): Promise<void> {
+export async function testFolderSync(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;
   await writeTextFile(stage, `${folder}/file`, 'x');
   await expectDiskSuccess<void>(stage, (done) => disk.syncDirectory(folder, done));

@@ -11,7 +11,7 @@ import {
 import type { DiskStage } from './disk-stage.ts';
 import { expectEqualBytes, patternBytes } from './network-pair.ts';
 
-export async function failsOnlyWhenSpaceIsNeeded(stage: DiskStage): Promise<void> {
+export async function testDiskFullFailures(stage: DiskStage): Promise<void> {
   const { disk, folder, faults } = stage;
   await writeTextFile(stage, `${folder}/kept`, 'kept');
   await writeTextFile(stage, `${folder}/gone`, 'gone');
@@ -34,7 +34,7 @@ export async function failsOnlyWhenSpaceIsNeeded(stage: DiskStage): Promise<void
   expect(await readTextFile(stage, `${folder}/renamed`)).toBe('kelt');
 }
 
-export async function keepsOtherDataOnFailure(stage: DiskStage): Promise<void> {
+export async function testDiskFailureKeepsOtherData(stage: DiskStage): Promise<void> {
   const { disk, folder, faults } = stage;
   const path = `${folder}/file`;
   const bytes = patternBytes(10_000, 7);

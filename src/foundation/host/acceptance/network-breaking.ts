@@ -1,17 +1,17 @@
 import { expect } from 'vitest';
 import {
   closePair,
-  connect,
   connectedPair,
   expectEqualBytes,
-  listen,
+  openRecordedConnection,
   patternBytes,
+  startRecordingListener,
   writeAll,
 } from './network-pair.ts';
 import type { NetworkStage } from './network-stage.ts';
 import type { ConnectionRecorder } from './transcript.ts';
 
-export async function endSendsTheQueue(stage: NetworkStage): Promise<void> {
+export async function testEndFlushesQueuedBytes(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const bytes = patternBytes(3_000_000, 1);
   for (let index = 0; index < bytes.byteLength; index += 500_000) {
@@ -24,7 +24,7 @@ export async function endSendsTheQueue(stage: NetworkStage): Promise<void> {
   await closePair(stage, pair);
 }
 
-export async function halfClose(stage: NetworkStage): Promise<void> {
+export async function testConnectionHalfClose(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const { client, server } = pair;
   client.do((connection) => connection.end());
@@ -41,7 +41,7 @@ export async function halfClose(stage: NetworkStage): Promise<void> {
   pair.listener.close();
 }
 
-export async function closesWhenBothEnd(stage: NetworkStage): Promise<void> {
+export async function testCloseWhenBothSidesEnd(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   // Both sides end at the same time, and each does so twice.
   for (const end of [pair.client, pair.server, pair.client, pair.server]) {
@@ -61,7 +61,7 @@ export async function closesWhenBothEnd(stage: NetworkStage): Promise<void> {
   pair.listener.close();
 }
 
-export async function rejectsWritesAfterEnd(stage: NetworkStage): Promise<void> {
+export async function testWriteAfterEndFails(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const { client, server } = pair;
   client.do((connection) => connection.write(new Uint8Array([1])));
@@ -73,7 +73,7 @@ export async function rejectsWritesAfterEnd(stage: NetworkStage): Promise<void> 
   expect(client.has('drained')).toBe(false);
 }
 
-export async function closesOnDestroy(stage: NetworkStage): Promise<void> {
+export async function testDestroyClosesConnection(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const { client, server } = pair;
   server.do((connection) => connection.write(patternBytes(100_000, 3)));
@@ -90,7 +90,7 @@ export async function closesOnDestroy(stage: NetworkStage): Promise<void> {
   pair.listener.close();
 }
 
-export async function resetsThePeer(stage: NetworkStage): Promise<void> {
+export async function testPeerSeesConnectionReset(stage: NetworkStage): Promise<void> {
   // An idle peer notices the closed connection without writing a byte.
   const pair = await connectedPair(stage);
   pair.server.do((connection) => connection.destroy());
@@ -101,9 +101,9 @@ export async function resetsThePeer(stage: NetworkStage): Promise<void> {
   pair.listener.close();
 }
 
-export async function destroysInsideHandlers(stage: NetworkStage): Promise<void> {
-  const atOpening = await listen(stage);
-  const early = connect(stage, atOpening.listener.address);
+export async function testDestroyInsideHandlers(stage: NetworkStage): Promise<void> {
+  const atOpening = await startRecordingListener(stage);
+  const early = openRecordedConnection(stage, atOpening.listener.address);
   early.on.opened = () => early.do((connection) => connection.destroy());
   await stage.until(() => early.closes, 'it is closed');
   expect(early.events).toEqual(['opened', 'closed']);
@@ -117,16 +117,16 @@ export async function destroysInsideHandlers(stage: NetworkStage): Promise<void>
   expect(pair.server.failure).toBeUndefined();
   pair.listener.close();
 
-  const atAccepting = await listen(stage, {
+  const atAccepting = await startRecordingListener(stage, {
     onAccept: (end) => end.do((connection) => connection.destroy()),
   });
-  const client = connect(stage, atAccepting.listener.address);
+  const client = openRecordedConnection(stage, atAccepting.listener.address);
   await stage.until(() => client.closes && atAccepting.accepted[0]?.closes === true, 'both are closed');
   expect(atAccepting.accepted[0]?.events).toEqual(['closed']);
   atAccepting.listener.close();
 }
 
-export async function deliversPrefixOnBreak(stage: NetworkStage): Promise<void> {
+export async function testBrokenConnectionKeepsPrefix(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const bytes = patternBytes(8_000_000, 5);
   pair.server.on.received = () => {
@@ -143,9 +143,12 @@ export async function deliversPrefixOnBreak(stage: NetworkStage): Promise<void> 
   pair.listener.close();
 }
 
-export async function leavesOtherConnectionsIntact(stage: NetworkStage): Promise<void> {
-  const { listener, accepted } = await listen(stage);
-  const ends = [connect(stage, listener.address), connect(stage, listener.address)] as const;
+export async function testConnectionsAreIsolated(stage: NetworkStage): Promise<void> {
+  const { listener, accepted } = await startRecordingListener(stage);
+  const ends = [
+    openRecordedConnection(stage, listener.address),
+    openRecordedConnection(stage, listener.address),
+  ] as const;
   await stage.until(() => accepted.length === 2, 'both stand');
   ends[0].do((connection) => connection.destroy());
   ends[1].do((connection) => connection.write(patternBytes(70_000, 6)));

@@ -1,12 +1,17 @@
 import { expect } from 'vitest';
 import type { NetworkFailure } from '../network.ts';
-import { closePair, connect, connectedPair, listen } from './network-pair.ts';
+import {
+  closePair,
+  connectedPair,
+  openRecordedConnection,
+  startRecordingListener,
+} from './network-pair.ts';
 import type { NetworkStage } from './network-stage.ts';
 import type { ConnectionRecorder } from './transcript.ts';
 
-export async function takesFreePorts(stage: NetworkStage): Promise<void> {
-  const first = await listen(stage);
-  const second = await listen(stage);
+export async function testListenOnFreePort(stage: NetworkStage): Promise<void> {
+  const first = await startRecordingListener(stage);
+  const second = await startRecordingListener(stage);
   const ports = [first.listener.address.port, second.listener.address.port];
   expect(ports[0]).toBeGreaterThan(0);
   expect(ports[1]).toBeGreaterThan(0);
@@ -15,8 +20,8 @@ export async function takesFreePorts(stage: NetworkStage): Promise<void> {
   second.listener.close();
 }
 
-export async function failsWhenPortIsTaken(stage: NetworkStage): Promise<void> {
-  const { listener } = await listen(stage);
+export async function testListenOnTakenPortFails(stage: NetworkStage): Promise<void> {
+  const { listener } = await startRecordingListener(stage);
   let failure: NetworkFailure | undefined;
   let answers = 0;
   stage.server.listen(
@@ -36,7 +41,7 @@ export async function failsWhenPortIsTaken(stage: NetworkStage): Promise<void> {
   listener.close();
 }
 
-export async function freesItsPort(stage: NetworkStage): Promise<void> {
+export async function testListenerCloseFreesPort(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const { port } = pair.listener.address;
   let free = false;
@@ -45,10 +50,10 @@ export async function freesItsPort(stage: NetworkStage): Promise<void> {
   });
   expect(free).toBe(false);
   await stage.until(() => free, 'the port is free');
-  const refused = connect(stage, { host: stage.host, port });
+  const refused = openRecordedConnection(stage, { host: stage.host, port });
   await stage.until(() => refused.closes, 'the listener is gone');
   expect(refused.failure?.kind).toBe('refused');
-  const again = await listen(stage, { port });
+  const again = await startRecordingListener(stage, { port });
   expect(again.listener.address.port).toBe(port);
   again.listener.close();
   // The existing connection still works.
@@ -57,15 +62,15 @@ export async function freesItsPort(stage: NetworkStage): Promise<void> {
   await closePair(stage, pair);
 }
 
-export async function closesTwice(stage: NetworkStage): Promise<void> {
-  const { listener } = await listen(stage);
+export async function testListenerDoubleClose(stage: NetworkStage): Promise<void> {
+  const { listener } = await startRecordingListener(stage);
   let done = 0;
   listener.close(() => done++);
   listener.close(() => done++);
   await stage.until(() => done === 2, 'both callbacks have run');
 }
 
-export async function reportsRemoteAddress(stage: NetworkStage): Promise<void> {
+export async function testConnectionRemoteAddress(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   expect(pair.client.do((connection) => connection.remote)).toEqual({
     host: stage.host,
@@ -77,11 +82,11 @@ export async function reportsRemoteAddress(stage: NetworkStage): Promise<void> {
   await closePair(stage, pair);
 }
 
-export async function acceptsManyConnections(stage: NetworkStage): Promise<void> {
-  const { listener, accepted } = await listen(stage);
+export async function testAcceptManyConnections(stage: NetworkStage): Promise<void> {
+  const { listener, accepted } = await startRecordingListener(stage);
   const clients: ConnectionRecorder[] = [];
   for (let index = 0; index < 40; index++) {
-    const client = connect(stage, listener.address);
+    const client = openRecordedConnection(stage, listener.address);
     client.do((connection) => connection.write(new Uint8Array([index])));
     client.do((connection) => connection.end());
     clients.push(client);
@@ -98,7 +103,7 @@ export async function acceptsManyConnections(stage: NetworkStage): Promise<void>
   listener.close();
 }
 
-export async function opensAsynchronously(stage: NetworkStage): Promise<void> {
+export async function testConnectIsAsynchronous(stage: NetworkStage): Promise<void> {
   // `ConnectionRecorder` fails the test if a handler is called before `connect` returns.
   const pair = await connectedPair(stage);
   expect(pair.client.events).toEqual(['opened']);
@@ -106,14 +111,14 @@ export async function opensAsynchronously(stage: NetworkStage): Promise<void> {
   await closePair(stage, pair);
 }
 
-export async function refusesWithoutListener(stage: NetworkStage): Promise<void> {
-  const { listener } = await listen(stage);
+export async function testConnectionRefused(stage: NetworkStage): Promise<void> {
+  const { listener } = await startRecordingListener(stage);
   let free = false;
   listener.close(() => {
     free = true;
   });
   await stage.until(() => free, 'the port is free');
-  const client = connect(stage, listener.address);
+  const client = openRecordedConnection(stage, listener.address);
   expect(client.do((connection) => connection.write(new Uint8Array(10)))).toBe(true);
   await stage.until(() => client.closes, 'it is refused');
   expect(client.events).toEqual(['closed']);
@@ -121,17 +126,17 @@ export async function refusesWithoutListener(stage: NetworkStage): Promise<void>
   expect(client.failure?.message).not.toBe('');
 }
 
-export async function failsWithoutRoute(stage: NetworkStage): Promise<void> {
-  const client = connect(stage, stage.nowhere);
+export async function testConnectWithoutRouteFails(stage: NetworkStage): Promise<void> {
+  const client = openRecordedConnection(stage, stage.nowhere);
   await stage.until(() => client.closes, 'it fails');
   expect(client.events).toEqual(['closed']);
   expect(client.failure?.kind).toBe('unreachable');
 }
 
-export async function destroysWhileConnecting(stage: NetworkStage): Promise<void> {
-  const { listener } = await listen(stage);
+export async function testDestroyWhileConnecting(stage: NetworkStage): Promise<void> {
+  const { listener } = await startRecordingListener(stage);
   for (const address of [listener.address, stage.nowhere]) {
-    const client = connect(stage, address);
+    const client = openRecordedConnection(stage, address);
     client.do((connection) => connection.write(new Uint8Array(10)));
     client.do((connection) => connection.destroy());
     await stage.until(() => client.closes, 'it is closed');

@@ -4,7 +4,7 @@ import type { NetworkStage } from './network-stage.ts';
 import { ConnectionRecorder } from './transcript.ts';
 
 /** Starts a listener. The result's `accepted` collects the server's end of each connection. */
-export async function listen(
+export async function startRecordingListener(
   stage: NetworkStage,
   options: { readonly port?: number; readonly onAccept?: (end: ConnectionRecorder) => void } = {},
 ): Promise<{ readonly listener: Listener; readonly accepted: ConnectionRecorder[] }> {
@@ -32,7 +32,7 @@ export async function listen(
   return { listener: listener as unknown as Listener, accepted };
 }
 
-export function connect(stage: NetworkStage, address: Address): ConnectionRecorder {
+export function openRecordedConnection(stage: NetworkStage, address: Address): ConnectionRecorder {
   const end = new ConnectionRecorder({ accepted: false });
   end.connection = end.call(() => stage.client.connect(address, end));
   return end;
@@ -49,8 +49,11 @@ export async function connectedPair(
   stage: NetworkStage,
   onAccept?: (end: ConnectionRecorder) => void,
 ): Promise<ConnectionPair> {
-  const { listener, accepted } = await listen(stage, onAccept === undefined ? {} : { onAccept });
-  const client = connect(stage, listener.address);
+  const { listener, accepted } = await startRecordingListener(
+    stage,
+    onAccept === undefined ? {} : { onAccept },
+  );
+  const client = openRecordedConnection(stage, listener.address);
   await stage.until(() => client.has('opened') && accepted.length > 0, 'the connection stands');
   return { client, server: accepted[0] as ConnectionRecorder, listener };
 }

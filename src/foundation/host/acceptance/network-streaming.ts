@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
 import {
   closePair,
-  connect,
   connectedPair,
   expectEqualBytes,
-  listen,
+  openRecordedConnection,
   patternBytes,
+  startRecordingListener,
   writeAll,
 } from './network-pair.ts';
 import type { NetworkStage } from './network-stage.ts';
@@ -13,7 +13,7 @@ import type { ConnectionRecorder } from './transcript.ts';
 
 const megabyte = 1024 * 1024;
 
-export async function smallWrites(stage: NetworkStage): Promise<void> {
+export async function testSmallSocketWrites(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const bytes = patternBytes(10_000, 1);
   for (let index = 0, size = 1; index < bytes.byteLength; index += size, size = (size % 13) + 1) {
@@ -25,11 +25,11 @@ export async function smallWrites(stage: NetworkStage): Promise<void> {
   expectEqualBytes(bytes, patternBytes(10_000, 1));
 }
 
-export async function writesBeforeOpened(stage: NetworkStage): Promise<void> {
-  const { listener, accepted } = await listen(stage, {
+export async function testWriteBeforeConnected(stage: NetworkStage): Promise<void> {
+  const { listener, accepted } = await startRecordingListener(stage, {
     onAccept: (end) => end.do((connection) => connection.write(patternBytes(500, 4))),
   });
-  const client = connect(stage, listener.address);
+  const client = openRecordedConnection(stage, listener.address);
   expect(client.do((connection) => connection.write(patternBytes(1000, 3)))).toBe(true);
   client.do((connection) => connection.end());
   await stage.until(() => accepted[0]?.has('ended') === true, 'all have arrived');
@@ -41,7 +41,7 @@ export async function writesBeforeOpened(stage: NetworkStage): Promise<void> {
   listener.close();
 }
 
-export async function megabytesBothWays(stage: NetworkStage): Promise<void> {
+export async function testLargeDuplexTransfer(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   const up = patternBytes(3 * megabyte, 5);
   const down = patternBytes(2 * megabyte, 6);
@@ -54,7 +54,7 @@ export async function megabytesBothWays(stage: NetworkStage): Promise<void> {
   pair.listener.close();
 }
 
-export async function emptyWrite(stage: NetworkStage): Promise<void> {
+export async function testEmptySocketWrite(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   expect(pair.client.do((connection) => connection.write(new Uint8Array(0)))).toBe(true);
   pair.client.do((connection) => connection.write(new Uint8Array([7])));
@@ -64,7 +64,7 @@ export async function emptyWrite(stage: NetworkStage): Promise<void> {
   await closePair(stage, pair);
 }
 
-export async function backpressure(stage: NetworkStage): Promise<void> {
+export async function testSocketBackpressure(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   pair.server.do((connection) => connection.setReading(false));
   const piece = patternBytes(64 * 1024, 7);
@@ -101,7 +101,7 @@ export async function backpressure(stage: NetworkStage): Promise<void> {
   await closePair(stage, pair);
 }
 
-export async function drainsOnlyAfterBackpressure(stage: NetworkStage): Promise<void> {
+export async function testDrainOnlyAfterBackpressure(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
   for (let round = 0; round < 50; round++) {
     expect(pair.client.do((connection) => connection.write(patternBytes(1000, round)))).toBe(true);
@@ -111,7 +111,7 @@ export async function drainsOnlyAfterBackpressure(stage: NetworkStage): Promise<
   expect(pair.client.has('drained')).toBe(false);
 }
 
-export async function stopsReading(stage: NetworkStage): Promise<void> {
+export async function testPausedSocketReading(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage, (end) => end.do((connection) => connection.setReading(false)));
   const { client, server } = pair;
   client.do((connection) => connection.write(patternBytes(3000, 8)));
@@ -138,7 +138,7 @@ export async function stopsReading(stage: NetworkStage): Promise<void> {
   await closePair(stage, pair);
 }
 
-export async function defersEndWhilePaused(stage: NetworkStage): Promise<void> {
+export async function testEndDeferredWhilePaused(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage, (end) => end.do((connection) => connection.setReading(false)));
   const { client, server } = pair;
   client.do((connection) => connection.write(patternBytes(100, 1)));

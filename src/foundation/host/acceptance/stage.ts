@@ -20,7 +20,7 @@ export async function untilReal(condition: () => boolean, what: string): Promise
 }
 
 /** Runs a test's body in a fresh test environment. */
-export function withStage<S extends Stage>(
+export function withTestEnvironment<S extends Stage>(
   make: MakeStage<S>,
   body: (stage: S) => Promise<void>,
 ): () => Promise<void> {

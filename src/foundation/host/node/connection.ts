@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { connectedEvent, resetSocket } from '../../tls/index.ts';
+import { resetSocket, socketConnectEventName } from '../../tls/index.ts';
 import type { Clock } from '../clock.ts';
 import type { Disturbance } from '../faults.ts';
 import { Lane } from '../lane.ts';
@@ -51,7 +51,7 @@ export class NodeConnection implements Connection {
   attach(handlers: ConnectionHandlers): void {
     this.#handlers = handlers;
     const socket = this.#socket;
-    socket.on(connectedEvent(socket), () => {
+    socket.on(socketConnectEventName(socket), () => {
       this.#opened = true;
       this.#pass(0, () => handlers.opened?.());
     });

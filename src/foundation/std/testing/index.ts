@@ -21,7 +21,7 @@ export function forEachSeed(count: number, check: (prng: Prng) => void): void {
   }
 }
 
-export function pick<T>(prng: Prng, items: readonly T[]): T {
+export function pickRandomElement<T>(prng: Prng, items: readonly T[]): T {
   return items[prng.below(items.length)] as T;
 }
 
@@ -42,5 +42,5 @@ export function randomNumber(prng: Prng, most = Number.MAX_SAFE_INTEGER): number
 
 export function randomText(prng: Prng): string {
   const letters = ['a', 'k', '/', '"', 'ä', '€', '😀', '\0'];
-  return Array.from({ length: prng.below(90) }, () => pick(prng, letters)).join('');
+  return Array.from({ length: prng.below(90) }, () => pickRandomElement(prng, letters)).join('');
 }

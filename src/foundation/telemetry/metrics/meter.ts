@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { mergeMetrics } from './merge.ts';
 import type { Metric, MetricInfo, MetricValuePoint } from './metric.ts';
-import { type AttributeValue, attributesOf, Counter, Family, Histogram } from './series.ts';
+import { type AttributeValue, Counter, Family, Histogram, metricAttributesOf } from './series.ts';
 
 /**
  * Histogram bounds in seconds. They extend OpenTelemetry's bounds for request durations with finer ones below
@@ -123,7 +123,7 @@ function pointsOf(readings: readonly Reading[], names: readonly string[]): Metri
   const points: MetricValuePoint[] = [];
   const report: ReportValue = (value, ...values) => {
     if (Number.isFinite(value) && points.length < limits.seriesMax) {
-      points.push({ attributes: attributesOf(names, values), value });
+      points.push({ attributes: metricAttributesOf(names, values), value });
     }
   };
   for (const read of readings) read(report);

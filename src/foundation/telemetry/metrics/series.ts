@@ -93,14 +93,17 @@ export class Family<Series> {
     }
     const end = values.reduce((branch, value) => branch.next(value) ?? branch.grow(value), this.#root);
     end.series = this.#make();
-    this.#all.push([attributesOf(this.#attributes, values), end.series]);
+    this.#all.push([metricAttributesOf(this.#attributes, values), end.series]);
     return end.series;
   }
 }
 
 const overflowing: Attributes = { 'otel.metric.overflow': true };
 
-export function attributesOf(names: readonly string[], values: readonly AttributeValue[]): Attributes {
+export function metricAttributesOf(
+  names: readonly string[],
+  values: readonly AttributeValue[],
+): Attributes {
   const attributes: Record<string, string | number> = {};
   for (const [index, name] of names.entries()) {
     const value = values[index];

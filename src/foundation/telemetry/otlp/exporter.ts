@@ -8,7 +8,7 @@ import type { Span } from '../traces/span.ts';
 import { BatchProcessor, type BatchSendResult } from './batch-processor.ts';
 import type { OtlpEndpoint, OtlpPostResult } from './endpoint.ts';
 import { logRecordJson } from './logs.ts';
-import { type ExportTarget, type OtlpSignal, signalUrlOf } from './target.ts';
+import { type ExportTarget, type OtlpSignal, otlpSignalUrlOf } from './target.ts';
 import { spanJson } from './traces.ts';
 
 export interface ExporterOptions {
@@ -138,7 +138,7 @@ export class Exporter {
     let channel = this.#channels.get(signal);
     if (channel === undefined) {
       const { targets, endpoint, headers } = settings;
-      const target = targets?.[signal] ?? { url: signalUrlOf(endpoint, signal), headers };
+      const target = targets?.[signal] ?? { url: otlpSignalUrlOf(endpoint, signal), headers };
       channel = { target, endpoint: new wire.OtlpEndpoint(target), failures: 0, quietUntilMs: 0 };
       this.#channels.set(signal, channel);
     }

@@ -51,10 +51,10 @@ export function readExportTarget(variables: OtelVariables, signal: OtlpSignal): 
     return undefined;
   }
   const isBase = name === 'OTEL_EXPORTER_OTLP_ENDPOINT';
-  return { ...options, url: isBase ? signalUrlOf(endpoint, signal) : endpoint };
+  return { ...options, url: isBase ? otlpSignalUrlOf(endpoint, signal) : endpoint };
 }
 
-export function signalUrlOf(endpoint: string, signal: OtlpSignal): string {
+export function otlpSignalUrlOf(endpoint: string, signal: OtlpSignal): string {
   const url = new URL(endpoint);
   url.pathname = `${url.pathname.replace(/\/$/, '')}/v1/${signal}`;
   return url.href;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type CertificateRequest, issueCertificate, type KeyPair } from '../issue/index.ts';
 
 /** A throwaway CA whose certificates are laid out as Kubernetes mounts a Secret. */
-export class TestAuthority {
+export class TestCertificateAuthority {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'holdfast-tls-'));
   readonly ca: KeyPair;
   #versions = 0;

@@ -4,7 +4,7 @@ import type { Call } from './call.ts';
  * The calls in flight, as an intrusive linked list. With a Set, garbage collection would cost a third of the
  * throughput.
  */
-export class CallList<Token> {
+export class InFlightCallList<Token> {
   #first: Call<Token> | undefined;
 
   add(call: Call<Token>): void {

@@ -3,10 +3,10 @@ import { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
+  connectionRefusedOutcome,
   failedOutcome,
   okOutcome,
   overloadedOutcome,
-  refusedOutcome,
   TestUpstream,
   testInstance,
   testInstances,
@@ -170,7 +170,7 @@ describe('ejection', () => {
   it('never ejects the last reachable instance', () => {
     const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     upstream.serve(30);
-    upstream.serve(3, sick(refusedOutcome, 'a2', 'a3'));
+    upstream.serve(3, sick(connectionRefusedOutcome, 'a2', 'a3'));
     upstream.serve(20, sick(failedOutcome, 'a1'));
     expect(upstream.endpoint('a1').recent.badInARow).toBeGreaterThanOrEqual(20);
     expect(ejectedOf(upstream)).toEqual([]);
@@ -221,7 +221,7 @@ describe('restoring an ejected instance as a last resort', () => {
     upstream.eject('a1');
     upstream.take();
     upstream.call('x');
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.take()).toEqual([
       'send x to a2 attempt 1',
       'restored a1: no other instance responds',
@@ -247,7 +247,7 @@ describe('restoring an ejected instance as a last resort', () => {
     upstream.call('probe', { idempotent: true });
     expect(upstream.at('probe')).toBe('a2');
     upstream.cancel('probe');
-    upstream.serve(2, sick(refusedOutcome, 'a3', 'a4'));
+    upstream.serve(2, sick(connectionRefusedOutcome, 'a3', 'a4'));
     upstream.take();
     upstream.call('x');
     expect(upstream.take().at(-1)).toBe('send x to a2 attempt 1');
@@ -268,7 +268,7 @@ describe('restoring an ejected instance as a last resort', () => {
     expect(upstream.at(moved)).toBe('a2');
     upstream.call('y');
     upstream.take();
-    upstream.ends('y', refusedOutcome);
+    upstream.ends('y', connectionRefusedOutcome);
     expect(upstream.take()).toEqual(['fail y: unavailable, refused']);
     upstream.nowMs = 5_000;
     upstream.ends(moved, busy);
@@ -294,7 +294,7 @@ describe('restoring an ejected instance as a last resort', () => {
     upstream.call('probe', { idempotent: true });
     upstream.take();
     upstream.call('x');
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.take()).toEqual(['send x to a2 attempt 1', 'fail x: unavailable, refused']);
   });
 });

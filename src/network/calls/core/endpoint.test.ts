@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
+  connectionRefusedOutcome,
   okOutcome,
   overloadedOutcome,
-  refusedOutcome,
   TestUpstream,
   testInstances,
 } from '../testing/upstream.ts';
@@ -83,13 +83,13 @@ describe('an instance that refuses connections', () => {
     const names = Array.from({ length: 40 }, (_, index) => `n${index}`);
     for (const name of names) upstream.call(name);
     upstream.nowMs = 10;
-    for (const name of names) if (upstream.at(name) === 'a1') upstream.ends(name, refusedOutcome);
+    for (const name of names) if (upstream.at(name) === 'a1') upstream.ends(name, connectionRefusedOutcome);
     expect(upstream.endpoint('a1').avoidUntilMs).toBe(10 + limits.unreachableBaseMs);
   });
 
   it('a refusing instance gets one trial after its backoff, then normal traffic on success', () => {
     const upstream = atA1();
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     upstream.ends('x', okOutcome);
     upstream.nowMs = limits.unreachableBaseMs - 1;
     expect(goesToA1(upstream)).toBe(false);
@@ -104,7 +104,7 @@ describe('an instance that refuses connections', () => {
 
   it('an instance whose trial attempt was cancelled is tried after the connect timeout', () => {
     const upstream = atA1();
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     upstream.nowMs = limits.unreachableBaseMs;
     for (const name of ['y', 'z']) upstream.call(name);
     const lost = upstream.at('y') === 'a1' ? 'y' : 'z';

@@ -3,7 +3,7 @@ import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import { CircuitBreaker } from './breaker.ts';
 import { PeakEwmaLatency } from './peak-latency.ts';
-import { RecentOutcomes } from './recent-outcomes.ts';
+import { AttemptOutcomeWindow } from './recent-outcomes.ts';
 import { type CallTerms, countsAsInFlight } from './terms.ts';
 
 /**
@@ -20,7 +20,7 @@ export class UpstreamEndpoint {
    */
   #responding = 0;
   readonly breaker = new CircuitBreaker();
-  readonly recent = new RecentOutcomes();
+  readonly recent = new AttemptOutcomeWindow();
   readonly latency: PeakEwmaLatency;
   /** The instance's weight relative to the highest weight. */
   share = 1;

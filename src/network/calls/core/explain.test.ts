@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
+  connectionRefusedOutcome,
   failedOutcome,
   okOutcome,
   overloadedOutcome,
-  refusedOutcome,
   TestUpstream,
   type TestUpstreamOptions,
   testInstance,
@@ -65,7 +65,7 @@ describe('explaining an upstream', () => {
   it('distinguishes an unreachable instance from one that sent Retry-After', () => {
     const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     const outcomes: Record<string, Outcome> = {
-      a1: refusedOutcome,
+      a1: connectionRefusedOutcome,
       a2: { ...overloadedOutcome, retryAfterMs: 3_000 } as Outcome,
     };
     upstream.serve(3, outcomes);

@@ -58,7 +58,7 @@ export interface EndpointState {
   readonly appetite: number;
 }
 
-export interface ExplainedPolicy {
+export interface UpstreamPolicySummary {
   readonly service: string;
   readonly balance: Balance;
   readonly inFlightMax: number;
@@ -66,7 +66,7 @@ export interface ExplainedPolicy {
 
 export function explainUpstream(
   core: UpstreamCore<unknown>,
-  policy: ExplainedPolicy,
+  policy: UpstreamPolicySummary,
   nowMs: number,
 ): UpstreamState {
   const { view, fleet } = core;

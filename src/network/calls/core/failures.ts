@@ -15,7 +15,7 @@ export function noInstanceError(service: string, view: DiscoveryView): HoldfastE
   return new HoldfastError('unavailable', text, { mayHaveExecuted: false });
 }
 
-export function lookupLimitError(service: string): HoldfastError {
+export function discoveryQueueFullError(service: string): HoldfastError {
   const text = `Too many calls wait for ${service} to be looked up.`;
   return new HoldfastError('unavailable', text, {
     mayHaveExecuted: false,

@@ -8,7 +8,7 @@ import { createBalancer } from './balance/create.ts';
 import type { UpstreamEndpoint } from './endpoint.ts';
 import type { UpstreamReport } from './events.ts';
 import { ejectionReason, isPossibleOutlier, type OutcomeCounts, sumOutcomeCounts } from './outlier.ts';
-import { isRepeatedWhenSlow } from './retry.ts';
+import { mayResendSlowCall } from './retry.ts';
 import { InstanceList } from './roster.ts';
 import { type CallTerms, countsAsInFlight } from './terms.ts';
 import { preferredZone } from './zone.ts';
@@ -23,7 +23,7 @@ export interface SelectionCriteria {
  * The best target available to another attempt. `full`: it would have to queue. `poor`: only unhealthy
  * instances remain, including an ejected one that is restored as a last resort.
  */
-export type TargetAvailability = 'good' | 'full' | 'poor' | 'none';
+export type RetryTargetAvailability = 'good' | 'full' | 'poor' | 'none';
 
 export interface InstanceSelectorSettings {
   readonly balance: Balance;
@@ -131,8 +131,8 @@ export class InstanceSelector {
   }
 
   /** Rates the instances that the call has not tried yet. */
-  prospect(call: SelectionCriteria, nowMs: number): TargetAvailability {
-    let best: TargetAvailability = 'none';
+  prospect(call: SelectionCriteria, nowMs: number): RetryTargetAvailability {
+    let best: RetryTargetAvailability = 'none';
     let isAnyReachable = false;
     let canRestore = false;
     for (const endpoint of this.eligible) {
@@ -250,7 +250,7 @@ export class InstanceSelector {
   }
 
   #probedBy({ terms }: SelectionCriteria, nowMs: number): UpstreamEndpoint | undefined {
-    const isRepeatable = isRepeatedWhenSlow(terms);
+    const isRepeatable = mayResendSlowCall(terms);
     for (const endpoint of this.#ejected) {
       if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
       if (nowMs < endpoint.avoidUntilMs || this.isFull(endpoint)) continue;

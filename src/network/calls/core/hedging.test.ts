@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
+  connectionRefusedOutcome,
   failedOutcome,
   okOutcome,
-  refusedOutcome,
   TestUpstream,
   testInstances,
 } from '../testing/upstream.ts';
@@ -65,7 +65,7 @@ describe('hedging', () => {
     upstream.ends('x', okOutcome, 2);
     expect(upstream.take()).toEqual(['deliver x']);
     const bad = both('a1', 'a2');
-    bad.ends('x', refusedOutcome, 2);
+    bad.ends('x', connectionRefusedOutcome, 2);
     bad.ends('x', brokenConnectionOutcome, 1);
     expect(bad.take()).toEqual(['fail x: unavailable, broke off']);
   });
@@ -93,7 +93,7 @@ describe('hedging', () => {
   it('sends no hedge for a retry', () => {
     const upstream = taught(40, 'a1', 'a2', 'a3');
     upstream.call('x', hedged);
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     upstream.nowMs = upstream.get('x').startedAtMs + 60;
     upstream.wake('x');
     expect(upstream.take()).toHaveLength(2);

@@ -4,7 +4,7 @@ import type { CallAttempt } from './attempt.ts';
 import type { AttemptTimeout } from './attempt-timeout.ts';
 import type { Outcome } from './events.ts';
 import type { InstanceSelector } from './fleet.ts';
-import { provablyUnsent } from './retry.ts';
+import { isRequestProvablyUnsent } from './retry.ts';
 
 /** `late`: the deadline passed. `left`: the caller cancelled. `beaten`: another attempt responded first. */
 export type AbortCause = 'late' | 'left' | 'beaten';
@@ -13,7 +13,7 @@ export type AbortCause = 'late' | 'left' | 'beaten';
  * Updates the statistics of an instance and its service from each attempt's outcome. An outcome is ignored if
  * the instance's breaker changed state since the attempt began, or a later incarnation replaced it.
  */
-export class OutcomeRecorder {
+export class AttemptOutcomeRecorder {
   readonly #fleet: InstanceSelector;
   readonly #attemptTimeout: AttemptTimeout;
 
@@ -30,7 +30,7 @@ export class OutcomeRecorder {
       if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);
       return;
     }
-    if (provablyUnsent(outcome)) {
+    if (isRequestProvablyUnsent(outcome)) {
       endpoint.refused(attempt.sentAtMs, nowMs);
       // A refused probe counts as failed. Any other refusal only backs off, which ends sooner than an
       // ejection.

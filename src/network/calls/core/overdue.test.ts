@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import {
   brokenConnectionOutcome,
+  connectionRefusedOutcome,
   failedOutcome,
   okOutcome,
-  refusedOutcome,
   TestUpstream,
   testInstances,
 } from '../testing/upstream.ts';
@@ -50,7 +50,7 @@ it.each([
 });
 
 it.each([
-  ['its last retry was never sent', refusedOutcome, 2, 1],
+  ['its last retry was never sent', connectionRefusedOutcome, 2, 1],
   ['the overdue attempt fails', brokenConnectionOutcome, 1, 2],
 ])('waits for the remaining attempt when %s', (_, outcome, loser, winner) => {
   const { upstream } = overdue({ attemptsMax: 2 });

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
+  connectionRefusedOutcome,
   failedOutcome,
+  invalidRequestOutcome,
   okOutcome,
   rateLimitedOutcome,
-  refusedOutcome,
   TestUpstream,
   testInstance,
   testInstances,
-  unsendableOutcome,
 } from '../testing/upstream.ts';
 
 const idempotent = { idempotent: true };
@@ -136,7 +136,7 @@ describe('probe', () => {
   it.each([
     ['fails', failedOutcome, 'as a probe, it responded with an error'],
     ['breaks off', brokenConnectionOutcome, 'as a probe, it broke off'],
-    ['is refused', refusedOutcome, 'it cannot be reached'],
+    ['is refused', connectionRefusedOutcome, 'it cannot be reached'],
   ] as const)('a probe reopens the breaker for longer when the probe %s', (_, outcome, why) => {
     const upstream = probing();
     upstream.ends('probe', outcome);
@@ -174,7 +174,7 @@ describe('probe', () => {
     cancelled.nowMs += limits.probePauseMs;
     expect(isDueAgain(cancelled)).toBe(true);
     const wrong = probing();
-    wrong.ends('probe', unsendableOutcome);
+    wrong.ends('probe', invalidRequestOutcome);
     wrong.nowMs += limits.probePauseMs;
     expect(isDueAgain(wrong)).toBe(true);
   });

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
+  connectionRefusedOutcome,
   failedOutcome,
   okOutcome,
-  refusedOutcome,
   TestUpstream,
   type TestUpstreamOptions,
   testInstances,
@@ -263,7 +263,7 @@ describe('queue', () => {
       upstream.call('x', { timeoutMs: 60_000 });
     }
     // The call is refused and retried, so a1 is skipped for 250 ms and a2 is full.
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.at('x')).toBe('a2');
     upstream.nowMs += 100;
     upstream.call('early');
@@ -285,7 +285,7 @@ describe('queue', () => {
       if (index > 0) upstream.ends('x', okOutcome);
       upstream.call('x', { timeoutMs: 60_000 });
     }
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     upstream.call('waits');
     upstream.take();
     upstream.nowMs = limits.queueWaitMs;

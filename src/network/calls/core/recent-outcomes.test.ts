@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { RecentOutcomes } from './recent-outcomes.ts';
+import { AttemptOutcomeWindow } from './recent-outcomes.ts';
 
 const sliceMs = limits.outcomesWindowMs / limits.outcomesSlices;
 
@@ -31,7 +31,7 @@ describe('recent outcomes', () => {
   it('matches a naive recount of the sliding window on random histories', () => {
     for (let seed = 1; seed <= 100; seed++) {
       const prng = new Prng(seed);
-      const recent = new RecentOutcomes();
+      const recent = new AttemptOutcomeWindow();
       const naive = new NaiveOutcomes();
       let nowMs = prng.below(50_000);
       for (let step = 0; step < 200; step++) {
@@ -57,13 +57,13 @@ describe('recent outcomes', () => {
   });
 
   it('keeps counting consecutive failures after they leave the window', () => {
-    const recent = new RecentOutcomes();
+    const recent = new AttemptOutcomeWindow();
     for (let minute = 0; minute < 5; minute++) recent.record(false, minute * 60_000, minute * 60_000);
     expect([recent.bad, recent.badInARow]).toEqual([1, 5]);
   });
 
   it('counts concurrent failures as one consecutive failure', () => {
-    const recent = new RecentOutcomes();
+    const recent = new AttemptOutcomeWindow();
     for (let attempt = 0; attempt < 50; attempt++) recent.record(false, 100 + attempt, 250);
     expect([recent.bad, recent.badInARow]).toEqual([50, 1]);
     recent.record(false, 249, 260);

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 const sliceMs = limits.outcomesWindowMs / limits.outcomesSlices;
 
 /** Counts the outcomes of one instance's attempts over a sliding window, which expires slice by slice. */
-export class RecentOutcomes {
+export class AttemptOutcomeWindow {
   good = 0;
   bad = 0;
   /**

@@ -29,6 +29,6 @@ export function repeatabilityOf(method: string, idempotent: boolean | undefined)
  * Whether the request is a write without an idempotency key. Each of its attempts may take effect, and so
  * cause another to be refused.
  */
-export function isUnkeyedWrite(repeatability: Repeatability | undefined): boolean {
+export function isWriteWithoutIdempotencyKey(repeatability: Repeatability | undefined): boolean {
   return repeatability === 'after-failure' || repeatability === 'declared';
 }

@@ -4,9 +4,9 @@ import type { AttemptTimeout } from './attempt-timeout.ts';
 import type { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
 import type { Outcome } from './events.ts';
-import type { InstanceSelector, TargetAvailability } from './fleet.ts';
-import { isUnkeyedWrite } from './repeatability.ts';
-import { mayResendWhileInFlight, mayRetry, provablyUnsent } from './retry.ts';
+import type { InstanceSelector, RetryTargetAvailability } from './fleet.ts';
+import { isWriteWithoutIdempotencyKey } from './repeatability.ts';
+import { isRequestProvablyUnsent, mayResendWhileInFlight, mayRetry } from './retry.ts';
 
 /**
  * Decides whether to retry a call: only if that is safe (retry.ts), within the attempt limit and the budget,
@@ -39,7 +39,7 @@ export class RetryPolicy {
     const prospect = this.#prospectWithout(attempt, nowMs);
     // A retry at an instance known to be unhealthy costs budget even if the request was never sent. Otherwise
     // an outage would multiply the load.
-    const isFree = provablyUnsent(outcome) || attempt.isProbe;
+    const isFree = isRequestProvablyUnsent(outcome) || attempt.isProbe;
     if (isFree && (prospect === 'good' || prospect === 'full')) return true;
     return prospect !== 'none' && this.#budget.spend(nowMs);
   }
@@ -83,8 +83,8 @@ export class RetryPolicy {
   ): 'wait' | 'move' | 'end' {
     if (!other.isOverdue || other.number > failed.number) return 'wait';
     if (mayRetry(outcome, other.call.terms) && this.affordsMove(other, nowMs)) return 'move';
-    if (isUnkeyedWrite(other.call.terms.repeatability)) return 'wait';
-    return provablyUnsent(outcome) ? 'wait' : 'end';
+    if (isWriteWithoutIdempotencyKey(other.call.terms.repeatability)) return 'wait';
+    return isRequestProvablyUnsent(outcome) ? 'wait' : 'end';
   }
 
   /** Whether the call's options allow it to move to another instance while an attempt is in flight. */
@@ -104,7 +104,7 @@ export class RetryPolicy {
     return this.#prospectWithout(first, nowMs) === 'good' && this.#budget.spend(nowMs);
   }
 
-  #prospectWithout({ call, endpoint }: CallAttempt<unknown>, nowMs: number): TargetAvailability {
+  #prospectWithout({ call, endpoint }: CallAttempt<unknown>, nowMs: number): RetryTargetAvailability {
     call.noteTried(endpoint);
     return this.#fleet.prospect(call, nowMs);
   }

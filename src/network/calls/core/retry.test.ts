@@ -3,16 +3,16 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
+  connectionRefusedOutcome,
   failedOutcome,
+  invalidRequestOutcome,
   okOutcome,
   overloadedOutcome,
   rateLimitedOutcome,
-  refusedOutcome,
   TestUpstream,
-  targetInLine,
+  targetInstanceOfEffectLine,
   testInstance,
   testInstances,
-  unsendableOutcome,
 } from '../testing/upstream.ts';
 import type { Outcome } from './events.ts';
 
@@ -25,8 +25,8 @@ describe('retry', () => {
   it('retries an unsent request at once on another instance, even if not idempotent', () => {
     const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x');
-    const first = targetInLine(upstream.take()[0]);
-    upstream.ends('x', refusedOutcome);
+    const first = targetInstanceOfEffectLine(upstream.take()[0]);
+    upstream.ends('x', connectionRefusedOutcome);
     const [line] = upstream.take();
     expect(line).toBe(`send x to ${first === 'a1' ? 'a2' : 'a1'} attempt 2`);
   });
@@ -42,11 +42,11 @@ describe('retry', () => {
   it('repeats an idempotent call on another instance after a backoff', () => {
     const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x', { idempotent: true });
-    const first = targetInLine(upstream.take()[0]);
+    const first = targetInstanceOfEffectLine(upstream.take()[0]);
     upstream.ends('x', brokenConnectionOutcome);
     expect(upstream.take()).toEqual(['backing-off x']);
     upstream.pass('x');
-    const second = targetInLine(upstream.take()[0]);
+    const second = targetInstanceOfEffectLine(upstream.take()[0]);
     expect(second).not.toBe('');
     expect(second).not.toBe(first);
   });
@@ -83,11 +83,11 @@ describe('retry', () => {
   it('tries no instance twice, and three at most', () => {
     const upstream = new TestUpstream(['a1', 'a2', 'a3', 'a4', 'a5'].map((id) => testInstance(id)));
     upstream.call('x');
-    upstream.ends('x', refusedOutcome);
-    upstream.ends('x', refusedOutcome);
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     const lines = upstream.take();
-    expect(new Set(lines.slice(0, 3).map(targetInLine)).size).toBe(3);
+    expect(new Set(lines.slice(0, 3).map(targetInstanceOfEffectLine)).size).toBe(3);
     expect(lines[3]).toBe('fail x: unavailable, refused');
   });
 
@@ -108,7 +108,7 @@ describe('retry', () => {
     });
     for (let index = 0; index < 400; index++) upstream.call(`x${index}`, { idempotent: true });
     for (let index = 0; index < 400; index++) {
-      if (upstream.at(`x${index}`) === 'a1') upstream.ends(`x${index}`, refusedOutcome);
+      if (upstream.at(`x${index}`) === 'a1') upstream.ends(`x${index}`, connectionRefusedOutcome);
     }
     expect(upstream.take().filter((line) => line.startsWith('fail'))).toEqual([]);
   });
@@ -163,7 +163,7 @@ describe('retry', () => {
     ['an error of the instance', failedOutcome, true],
     ['an overloaded instance', overloadedOutcome, true],
     ['a rate-limit response', rateLimitedOutcome, true],
-    ['a request that cannot be sent', unsendableOutcome, false],
+    ['a request that cannot be sent', invalidRequestOutcome, false],
     ['an oversized response', tooLarge, false],
     ['a success', okOutcome, false],
   ] as const)('decides whether to retry an idempotent call after %s', (_, outcome, isRepeated) => {
@@ -180,11 +180,11 @@ describe('retry', () => {
   ])('with attemptsMax %d makes %d attempts', (attemptsMax, sent) => {
     const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3', 'a4', 'a5'), { attemptsMax });
     upstream.serve(1, {
-      a1: refusedOutcome,
-      a2: refusedOutcome,
-      a3: refusedOutcome,
-      a4: refusedOutcome,
-      a5: refusedOutcome,
+      a1: connectionRefusedOutcome,
+      a2: connectionRefusedOutcome,
+      a3: connectionRefusedOutcome,
+      a4: connectionRefusedOutcome,
+      a5: connectionRefusedOutcome,
     });
     expect(upstream.take().filter((line) => line.startsWith('send'))).toHaveLength(sent);
   });
@@ -198,7 +198,7 @@ describe('retry', () => {
     upstream.take();
     upstream.ends('x', failedOutcome);
     upstream.ends('y', brokenConnectionOutcome);
-    upstream.ends('z', refusedOutcome);
+    upstream.ends('z', connectionRefusedOutcome);
     expect(upstream.take()).toEqual([
       'deliver x',
       'fail y: unavailable, broke off',
@@ -213,20 +213,20 @@ describe('retry', () => {
     while (upstream.core.budget.spend(upstream.nowMs));
     upstream.call('x');
     const first = upstream.at('x');
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     const second = upstream.at('x');
     expect(new Set([first, second]).size).toBe(2);
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.at('x')).not.toBe(second);
     upstream.ends('x', okOutcome);
     upstream.take();
     // Two instances are in backoff now, so after another refusal only they remain.
     upstream.call('y');
-    upstream.ends('y', refusedOutcome);
+    upstream.ends('y', connectionRefusedOutcome);
     expect(upstream.take().at(-1)).toBe('fail y: unavailable, refused');
     upstream.nowMs += 100;
     upstream.call('z');
-    upstream.ends('z', refusedOutcome);
+    upstream.ends('z', connectionRefusedOutcome);
     expect(upstream.take().at(-1)).toMatch(/^send z to a\d attempt 2$/);
   });
 
@@ -235,11 +235,11 @@ describe('retry', () => {
     upstream.call('x', { idempotent: true });
     upstream.ends('x', brokenConnectionOutcome);
     upstream.pass('x');
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.failures.at(-1)).toMatchObject({ code: 'unavailable', mayHaveExecuted: true });
     const fresh = new TestUpstream(testInstances('a1'));
     fresh.call('y', { idempotent: true });
-    fresh.ends('y', refusedOutcome);
+    fresh.ends('y', connectionRefusedOutcome);
     expect(fresh.failures).toEqual([expect.objectContaining({ mayHaveExecuted: false })]);
   });
 
@@ -249,7 +249,7 @@ describe('retry', () => {
     upstream.ends('x', failedOutcome);
     upstream.pass('x');
     upstream.take();
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.take()).toEqual(['deliver x']);
     expect(upstream.get('x').answered?.number).toBe(1);
   });

@@ -7,7 +7,7 @@ import type { CallTerms } from './terms.ts';
  * The budget, the attempt limit and the deadline are checked separately.
  */
 export function mayRetry(outcome: Outcome, terms: CallTerms): boolean {
-  if (provablyUnsent(outcome)) return outcome.type === 'failed' && outcome.error.retryable;
+  if (isRequestProvablyUnsent(outcome)) return outcome.type === 'failed' && outcome.error.retryable;
   if (!terms.idempotent || terms.isWithinRetry === true) return false;
   if (terms.repeatability === 'after-failure' && isTimeout(outcome)) return false;
   if (outcome.type === 'failed') return outcome.error.retryable && !outcome.isInconclusiveRefusal;
@@ -25,7 +25,7 @@ function isTimeout(outcome: Outcome): boolean {
 }
 
 /** True when the request provably never left: another instance may be tried without waiting. */
-export function provablyUnsent(outcome: Outcome): boolean {
+export function isRequestProvablyUnsent(outcome: Outcome): boolean {
   return outcome.type === 'failed' && !outcome.error.mayHaveExecuted;
 }
 
@@ -34,10 +34,10 @@ export function mayResendWhileInFlight(
   { terms, attempts, isCommitted }: Call<unknown>,
   attemptsMax: number,
 ): boolean {
-  return isRepeatedWhenSlow(terms) && !isCommitted && attempts < attemptsMax;
+  return mayResendSlowCall(terms) && !isCommitted && attempts < attemptsMax;
 }
 
-export function isRepeatedWhenSlow(terms: CallTerms): boolean {
+export function mayResendSlowCall(terms: CallTerms): boolean {
   const { idempotent, repeatability, isWithinRetry, isStream } = terms;
   return idempotent && repeatability !== 'after-failure' && !isWithinRetry && !isStream;
 }

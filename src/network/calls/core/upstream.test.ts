@@ -3,10 +3,10 @@ import { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
+  connectionRefusedOutcome,
   okOutcome,
-  refusedOutcome,
   TestUpstream,
-  targetInLine,
+  targetInstanceOfEffectLine,
   testInstance,
 } from '../testing/upstream.ts';
 import type { Outcome } from './events.ts';
@@ -75,7 +75,7 @@ describe('upstream', () => {
   it('ignores the outcome of an attempt that was replaced', () => {
     const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x');
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     upstream.take();
     upstream.ends('x', okOutcome, 1);
     expect(upstream.take()).toEqual([]);
@@ -101,10 +101,10 @@ describe('upstream', () => {
       testInstance('weightless', 'ready', 0),
     ]);
     for (let index = 0; index < 20; index++) upstream.call(`x${index}`);
-    expect(new Set(upstream.take().map(targetInLine))).toEqual(new Set(['ready']));
+    expect(new Set(upstream.take().map(targetInstanceOfEffectLine))).toEqual(new Set(['ready']));
     upstream.know([testInstance('draining', 'draining'), testInstance('starting', 'starting')]);
     upstream.call('y');
-    expect(upstream.take().map(targetInLine)).toEqual(['draining']);
+    expect(upstream.take().map(targetInstanceOfEffectLine)).toEqual(['draining']);
   });
 
   it('skips a refusing instance with exponential backoff, unless it is the only one', () => {
@@ -116,7 +116,7 @@ describe('upstream', () => {
       upstream.call(name);
       if (upstream.at(name) === 'a1') {
         refusedAtMs.push(upstream.nowMs);
-        upstream.ends(name, refusedOutcome);
+        upstream.ends(name, connectionRefusedOutcome);
       }
       upstream.ends(name, okOutcome);
       expect(upstream.take().at(-1)).toBe(`deliver ${name}`);
@@ -128,7 +128,7 @@ describe('upstream', () => {
     }
     upstream.know([testInstance('a1')]);
     upstream.call('alone');
-    expect(upstream.take().map(targetInLine)).toEqual(['a1']);
+    expect(upstream.take().map(targetInstanceOfEffectLine)).toEqual(['a1']);
   });
 
   it('does not send a burst to a refusing instance when the other is busy', () => {
@@ -138,7 +138,7 @@ describe('upstream', () => {
       upstream.call(`x${index}`);
       if (upstream.at(`x${index}`) === 'a1') {
         refusals += 1;
-        upstream.ends(`x${index}`, refusedOutcome);
+        upstream.ends(`x${index}`, connectionRefusedOutcome);
       }
       upstream.nowMs += 1;
     }
@@ -154,7 +154,7 @@ describe('upstream', () => {
     upstream.take();
     upstream.close();
     upstream.wake('backing off');
-    upstream.ends('sending', refusedOutcome);
+    upstream.ends('sending', connectionRefusedOutcome);
     const why = 'The call of a was given up: the process is stopping.';
     expect(upstream.take()).toEqual([
       'abort sending at a1: abandoned',
@@ -185,7 +185,7 @@ function randomHistory(seed: number): void {
   );
   const outcomes = [
     okOutcome,
-    refusedOutcome,
+    connectionRefusedOutcome,
     brokenConnectionOutcome,
     { type: 'answered', verdict: 'overloaded' } as const,
   ];

@@ -7,14 +7,14 @@ import { CallAttempt } from './attempt.ts';
 import { AttemptTimeout } from './attempt-timeout.ts';
 import { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
-import { CallList } from './call-list.ts';
+import { InFlightCallList } from './call-list.ts';
 import type { UpstreamEndpoint } from './endpoint.ts';
 import type { Outcome, UpstreamEffect, UpstreamEvent, UpstreamReport } from './events.ts';
 import {
   attemptTimeoutError,
   cancelledError,
   deadlineExceededError,
-  lookupLimitError,
+  discoveryQueueFullError,
   markMayHaveExecuted,
   noInstanceError,
   tooBusyError,
@@ -22,9 +22,9 @@ import {
 import { InstanceSelector } from './fleet.ts';
 import { instanceSelectorSettings } from './fleet-settings.ts';
 import type { UpstreamCoreOptions } from './options.ts';
-import { type AbortCause, OutcomeRecorder } from './outcome-recorder.ts';
+import { type AbortCause, AttemptOutcomeRecorder } from './outcome-recorder.ts';
 import { RecentInstanceChoices } from './recent-choices.ts';
-import { provablyUnsent } from './retry.ts';
+import { isRequestProvablyUnsent } from './retry.ts';
 import { RetryPolicy } from './retry-policy.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
@@ -46,11 +46,11 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   readonly choices = new RecentInstanceChoices();
   readonly #service: string;
   readonly #prng: Prng;
-  readonly #learning: OutcomeRecorder;
+  readonly #learning: AttemptOutcomeRecorder;
   readonly #retryPolicy: RetryPolicy;
   readonly #lookups = new WaitingCalls<Token>('looking-up', limits.callsWaitingMax);
   readonly #queue: WaitingCalls<Token>;
-  readonly #calls = new CallList<Token>();
+  readonly #calls = new InFlightCallList<Token>();
   #view: DiscoveryView = { status: 'asking' };
   #reports: UpstreamReport[] = [];
 
@@ -65,7 +65,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       zone: options.zone,
       report: (report) => this.#reports.push(report),
     });
-    this.#learning = new OutcomeRecorder(this.fleet, this.attemptTimeout);
+    this.#learning = new AttemptOutcomeRecorder(this.fleet, this.attemptTimeout);
     this.#retryPolicy = new RetryPolicy(this.fleet, this.budget, policy.attemptsMax);
   }
 
@@ -142,7 +142,9 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     assert(call.state !== 'ended' && call.state !== 'sending', 'an attempt starts while none is under way');
     if (nowMs >= call.deadlineMs) return this.#late(call);
     if (this.#view.status === 'asking') {
-      return this.#lookups.add(call) ? this.#wait(call) : this.#fail(call, lookupLimitError(this.#service));
+      return this.#lookups.add(call)
+        ? this.#wait(call)
+        : this.#fail(call, discoveryQueueFullError(this.#service));
     }
     return this.#place(call, this.fleet.choose(call, nowMs), nowMs);
   }
@@ -180,7 +182,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     const isResponse = outcome.type === 'answered';
     if (isResponse) call.answered = attempt;
     if (outcome.type === 'failed') call.lastError = outcome.error;
-    if (!provablyUnsent(outcome)) {
+    if (!isRequestProvablyUnsent(outcome)) {
       call.mayHaveExecuted = true;
       // This outcome supersedes an earlier response, unless the request was never sent.
       if (!isResponse) call.answered = undefined;
@@ -204,7 +206,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
 
   #retry(call: Call<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
     call.state = 'backing-off';
-    if (provablyUnsent(outcome)) return this.#attempt(call, nowMs);
+    if (isRequestProvablyUnsent(outcome)) return this.#attempt(call, nowMs);
     const ceilingMs = Math.min(limits.backoffMaxMs, limits.backoffBaseMs * 2 ** call.attempts);
     call.resumeAtMs = nowMs + this.#prng.fraction() * ceilingMs;
     if (call.resumeAtMs < call.deadlineMs) return this.#wait(call);

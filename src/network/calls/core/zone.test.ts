@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../discovery.ts';
-import { okOutcome, refusedOutcome, TestUpstream, testInstance } from '../testing/upstream.ts';
+import { connectionRefusedOutcome, okOutcome, TestUpstream, testInstance } from '../testing/upstream.ts';
 import { UpstreamEndpoint } from './endpoint.ts';
 import { preferredZone } from './zone.ts';
 
@@ -65,9 +65,9 @@ describe('an upstream with zones', () => {
   it('retries in another zone only when no local instance is reachable', () => {
     const upstream = new TestUpstream(four, { balance: 'round-robin', zone: 'a' });
     upstream.call('x');
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.at('x')).toMatch(/^a/);
-    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.at('x')).toMatch(/^b/);
   });
 

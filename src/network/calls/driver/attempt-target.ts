@@ -1,8 +1,8 @@
-import { addresseeHeaderValue } from '../addressee.ts';
+import { targetServiceHeaderValue } from '../addressee.ts';
 import type { CallAttempt } from '../core/attempt.ts';
 import type { Outcome } from '../core/events.ts';
 import { unknownWriteOutcomeError } from '../core/failures.ts';
-import { isUnkeyedWrite } from '../core/repeatability.ts';
+import { isWriteWithoutIdempotencyKey } from '../core/repeatability.ts';
 import type { Instance } from '../discovery.ts';
 import type { Exchange, Target } from './exchange.ts';
 
@@ -25,12 +25,12 @@ export class AttemptTarget implements Target {
   #resends = 0;
 
   constructor(driver: AttemptDriver, attempt: CallAttempt<Exchange>, service: string) {
-    this.addressee = addresseeHeaderValue(service, attempt.endpoint.instance);
+    this.addressee = targetServiceHeaderValue(service, attempt.endpoint.instance);
     this.#driver = driver;
     this.#attempt = attempt;
 
     const { terms, token: exchange } = attempt.call;
-    if (isUnkeyedWrite(terms.repeatability)) {
+    if (isWriteWithoutIdempotencyKey(terms.repeatability)) {
       exchange.possibleWrites ??= new Set();
       exchange.possibleWrites.add(this);
     }

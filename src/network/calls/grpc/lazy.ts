@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Transport } from '@connectrpc/connect';
-import type { TransportCaller, TransportOptions } from '../caller.ts';
+import type { TransportCallStarter, TransportOptions } from '../caller.ts';
 import type { GrpcConnections } from './connections.ts';
 
 interface Loaded {
@@ -15,7 +15,7 @@ export class LazyGrpc {
   #loaded: Loaded | undefined;
   #loading: Promise<Loaded> | undefined;
 
-  transport(caller: TransportCaller, service: string, options: TransportOptions): Transport {
+  transport(caller: TransportCallStarter, service: string, options: TransportOptions): Transport {
     let made: Transport | undefined;
     const ready = this.#load();
     const make = ({ connections, grpcTransport }: Loaded): Transport => {

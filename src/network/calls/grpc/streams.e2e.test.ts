@@ -9,7 +9,7 @@ import { after } from '../../../foundation/host/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { type GrpcCall, GrpcServer, grpcService, serverOptions } from '../../grpc/index.ts';
-import { textService } from '../../grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../grpc/testing/index.ts';
 import type { Calls } from '../caller.ts';
 import { createCalls } from '../calls.ts';
 import { CallContext, runInContext } from '../context.ts';
@@ -31,7 +31,7 @@ interface Client {
   list(request: Text, options?: { readonly timeoutMs?: number }): AsyncIterable<Text>;
 }
 
-const desc = textService('test.Subject', [
+const desc = stringGrpcServiceDescriptor('test.Subject', [
   { name: 'Gather', clientStreaming: true },
   { name: 'List', serverStreaming: true },
 ]);

@@ -20,7 +20,7 @@ import {
   isCompression,
 } from '../../grpc/index.ts';
 import { addresseeHeader } from '../addressee.ts';
-import type { TransportCaller, TransportOptions } from '../caller.ts';
+import type { TransportCallStarter, TransportOptions } from '../caller.ts';
 import { type CallContext, previousAttemptsHeader } from '../context.ts';
 import type { Repeatability } from '../core/repeatability.ts';
 import type { Target } from '../driver/exchange.ts';
@@ -36,7 +36,7 @@ import { UnaryExchange } from './unary.ts';
  * provably never left. Errors are HoldfastErrors, their codes the sixteen of gRPC.
  */
 export function grpcTransport(
-  caller: TransportCaller,
+  caller: TransportCallStarter,
   connections: GrpcConnections,
   service: string,
   preferences: TransportOptions,
@@ -50,7 +50,7 @@ export function grpcTransport(
 }
 
 interface GrpcOptions {
-  readonly caller: TransportCaller;
+  readonly caller: TransportCallStarter;
   readonly connections: GrpcConnections;
   readonly service: string;
   readonly preferences: TransportOptions;

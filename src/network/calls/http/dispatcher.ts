@@ -1,6 +1,6 @@
 import type { Dispatcher } from 'undici';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { CallPreferences, TransportCaller } from '../caller.ts';
+import type { CallPreferences, TransportCallStarter } from '../caller.ts';
 import type { Target } from '../driver/exchange.ts';
 import { attemptHeaderNames, mergeHeaders } from '../propagation.ts';
 import { callTimeoutsOf, listHeaders, refuseUnsupportedRequest, targetServiceOf } from './outgoing.ts';
@@ -18,7 +18,7 @@ type Callback = () => void;
  * responses (1xx) are not passed on.
  */
 export class ServiceDispatcher extends BaseDispatcher {
-  readonly #caller: TransportCaller;
+  readonly #caller: TransportCallStarter;
   readonly #pools: ConnectionPools;
   readonly #service: string | undefined;
   readonly #preferences: CallPreferences;
@@ -27,7 +27,7 @@ export class ServiceDispatcher extends BaseDispatcher {
   #whenIdle = Promise.withResolvers<void>();
 
   constructor(
-    caller: TransportCaller,
+    caller: TransportCallStarter,
     pools: ConnectionPools,
     service: string | undefined,
     preferences: CallPreferences,

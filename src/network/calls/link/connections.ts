@@ -3,7 +3,7 @@ import type { Host } from '../../../foundation/host/index.ts';
 import { authorityOf, ignore } from '../../../foundation/std/index.ts';
 import type { Link, LinkStream, Links, StreamHandlers } from '../../link/index.ts';
 import { type Instance, isRegisteredInstance } from '../discovery.ts';
-import { callLinkLimits, forwardMetadata, linkKinds, linkMetadata } from './wire.ts';
+import { forwardingSupportMetadata, linkMessageKinds, linkSupportMetadata, rpcLinkLimits } from './wire.ts';
 
 interface Connection {
   readonly link: Link;
@@ -54,7 +54,7 @@ export class LinkConnections {
   ): LinkStream | undefined => {
     const connection = this.acquire(instance);
     if (connection === undefined) return undefined;
-    const stream = connection.link.openStream(linkKinds.forward, request, {
+    const stream = connection.link.openStream(linkMessageKinds.forward, request, {
       data: (bytes) => handlers.data(bytes),
       ended: () => handlers.ended(),
       closed: (reason) => {
@@ -93,7 +93,7 @@ export class LinkConnections {
     }
     const address = authorityOf(instance);
     let connection = this.#connections.get(address);
-    if (connection === undefined && this.#connections.size >= callLinkLimits.linksMax) return undefined;
+    if (connection === undefined && this.#connections.size >= rpcLinkLimits.linksMax) return undefined;
     const link = this.#outside(() => links.connect(address));
     if (connection?.link !== link) connection = { link, inFlight: 0, isListed: true };
     connection.isListed = true;
@@ -111,11 +111,11 @@ export class LinkConnections {
       address: `caller-${session}:1`,
       session,
       clusterKey: this.#clusterKey,
-      limits: callLinkLimits,
+      limits: rpcLinkLimits,
       listener: {
         up: (link) => this.#draining.delete(link),
         down: ignore,
-        message: (link, kind) => kind === linkKinds.goAway && this.#draining.add(link),
+        message: (link, kind) => kind === linkMessageKinds.goAway && this.#draining.add(link),
       },
     });
   }
@@ -123,6 +123,6 @@ export class LinkConnections {
 
 /** @internal Whether a gateway may forward requests over the instance's link. */
 export const takesForwarded = ({ metadata }: Instance): boolean =>
-  metadata?.forward === forwardMetadata.forward;
+  metadata?.forward === forwardingSupportMetadata.forward;
 
-const offersLink = ({ metadata }: Instance): boolean => metadata?.link === linkMetadata.link;
+const offersLink = ({ metadata }: Instance): boolean => metadata?.link === linkSupportMetadata.link;

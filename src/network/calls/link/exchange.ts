@@ -10,7 +10,7 @@ import { outcomeOfResponse, overrideResponse } from '../http/verdict.ts';
 import { limits } from '../limits.ts';
 import { formatTraceparent } from '../trace.ts';
 import type { LinkConnections } from './connections.ts';
-import { decodeResponse, linkKinds, linkRequestBytesMax, tooLargeStatus } from './wire.ts';
+import { decodeResponse, linkMessageKinds, linkRequestBytesMax, tooLargeStatus } from './wire.ts';
 
 /** What a typed client adds to a request, so that it can travel over a link. */
 export interface LinkRequestOptions {
@@ -88,10 +88,15 @@ class LinkAttempt implements Sending {
       (key === undefined ? '' : `\n${key}`);
     // The link request has no timeout, because the call has its own deadline. Its slot is freed by the
     // response, or when the link goes down.
-    connection.link.request(linkKinds.call, Buffer.from(text), Number.POSITIVE_INFINITY, (outcome) => {
-      connections.release(connection);
-      if (!this.#isAborted) this.#settle(outcome);
-    });
+    connection.link.request(
+      linkMessageKinds.call,
+      Buffer.from(text),
+      Number.POSITIVE_INFINITY,
+      (outcome) => {
+        connections.release(connection);
+        if (!this.#isAborted) this.#settle(outcome);
+      },
+    );
   }
 
   abort(): void {

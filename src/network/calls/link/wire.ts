@@ -7,16 +7,16 @@
  * status; then the seconds of Retry-After, or its headers as a JSON object, or nothing; a line feed; and the
  * JSON body. A refused request was not executed, and may be sent over HTTP instead.
  */
-export const linkMetadata = { link: '1' } as const;
+export const linkSupportMetadata = { link: '1' } as const;
 
 /**
  * An instance with this metadata also takes a gateway's requests. Each opens a stream with a whole HTTP/1.1
  * request, and the stream carries the response, whose head is in the first frame. If the stream ends without
  * a byte, the request was refused and not executed.
  */
-export const forwardMetadata = { forward: '1' } as const;
+export const forwardingSupportMetadata = { forward: '1' } as const;
 
-export const linkKinds = {
+export const linkMessageKinds = {
   call: 1,
   /** A message from the server: it is draining, so further calls must use HTTP. */
   goAway: 2,
@@ -28,7 +28,7 @@ export const linkKinds = {
   barrier: 4,
 } as const;
 
-export type LinkRequestLines = [
+export type LinkRequestFields = [
   route: string,
   path: string,
   timeoutMs: string,
@@ -47,7 +47,7 @@ export const linkRequestBytesMax = 64 * 1024;
  * The limits of links that carry calls. They tolerate a long pause of the peer, because deadlines and circuit
  * breakers already detect a failed instance.
  */
-export const callLinkLimits = {
+export const rpcLinkLimits = {
   heartbeatMs: 1_000,
   silenceMs: 2_500,
   deadMs: 60_000,

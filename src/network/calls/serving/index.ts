@@ -1,9 +1,9 @@
 // What a process needs to serve requests. Unlike the folder's index, it does not load the client.
 export {
   addresseeHeader,
-  addresseeMetadata,
   isForAnotherService,
-  mustEchoAddressee,
+  mustEchoTargetServiceHeader,
+  serviceNameEchoMetadata,
 } from '../addressee.ts';
 export {
   attemptHeader,
@@ -21,12 +21,12 @@ export {
 export { fixedDiscovery, instanceAt } from '../discovery.ts';
 export { codingsOf, contentCodings, decodeWhole } from '../http/content-coding.ts';
 export {
-  callLinkLimits,
   encodeResponse,
-  forwardMetadata,
-  type LinkRequestLines,
-  linkKinds,
-  linkMetadata,
+  forwardingSupportMetadata,
+  type LinkRequestFields,
+  linkMessageKinds,
+  linkSupportMetadata,
+  rpcLinkLimits,
   tooLargeStatus,
 } from '../link/wire.ts';
 export { ReplacedAttempts, replacedAttemptsPath } from '../replaced-attempts.ts';

@@ -51,14 +51,14 @@ function closeSoon(socket: Socket, prng: Prng): void {
   else if (way < 0.5) globalThis.setTimeout(close, 1 + prng.fraction() * 4);
 }
 
-export interface IdleConnectionsRun {
+export interface IdleConnectionTestOptions {
   readonly seed: number;
   readonly way: 'request' | 'dispatcher';
   readonly method: 'GET' | 'POST';
   readonly count: number;
 }
 
-export interface IdleConnectionsOutcome {
+export interface IdleConnectionTestResult {
   readonly answered: number;
   readonly errors: readonly unknown[];
   /** Attempts beyond the first of a call. */
@@ -70,8 +70,8 @@ export interface IdleConnectionsOutcome {
 /** Sends `count` requests to a closing server, eight at a time, with pauses that leave connections idle. */
 export async function checkIdleConnections(
   stage: CallsFixture,
-  { seed, way, method, count }: IdleConnectionsRun,
-): Promise<IdleConnectionsOutcome> {
+  { seed, way, method, count }: IdleConnectionTestOptions,
+): Promise<IdleConnectionTestResult> {
   const prng = new Prng(seed);
   const server = await closingServer(stage, prng);
   const calls = stage.calls([server.port]);

@@ -18,7 +18,7 @@ export const testInstance = (id: string, state: InstanceState = 'ready', weight 
   weight,
 });
 export const testInstances = (...ids: string[]): Instance[] => ids.map((id) => testInstance(id));
-export const refusedOutcome: Outcome = {
+export const connectionRefusedOutcome: Outcome = {
   type: 'failed',
   error: new HoldfastError('unavailable', 'refused', { mayHaveExecuted: false }),
 };
@@ -32,7 +32,7 @@ export const failedOutcome: Outcome = { type: 'answered', verdict: 'failed' };
 export const overloadedOutcome: Outcome = { type: 'answered', verdict: 'overloaded' };
 export const rateLimitedOutcome: Outcome = { type: 'answered', verdict: 'limited' };
 /** The request itself is invalid, so the outcome does not count against the instance. */
-export const unsendableOutcome: Outcome = {
+export const invalidRequestOutcome: Outcome = {
   type: 'failed',
   error: new HoldfastError('invalid_argument', 'cannot be sent'),
 };
@@ -226,4 +226,5 @@ function lineOf(effect: UpstreamEffect<string>): string | undefined {
   }
 }
 
-export const targetInLine = (line: string | undefined): string => / to (\S+)/.exec(line ?? '')?.[1] ?? '';
+export const targetInstanceOfEffectLine = (line: string | undefined): string =>
+  / to (\S+)/.exec(line ?? '')?.[1] ?? '';

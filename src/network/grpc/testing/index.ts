@@ -6,7 +6,7 @@ import {
 } from '@bufbuild/protobuf/wkt';
 import { must } from '../../../foundation/std/index.ts';
 
-export interface TextMethod {
+export interface StringGrpcMethodSpec {
   readonly name: string;
   readonly clientStreaming?: boolean;
   readonly serverStreaming?: boolean;
@@ -16,7 +16,10 @@ export interface TextMethod {
 const text = '.google.protobuf.StringValue';
 
 /** Builds a test service without a proto file. Its methods take and return strings. */
-export function textService(fullName: string, methods: readonly TextMethod[]): DescService {
+export function stringGrpcServiceDescriptor(
+  fullName: string,
+  methods: readonly StringGrpcMethodSpec[],
+): DescService {
   const dot = fullName.lastIndexOf('.');
   const file = {
     name: 'text-service.proto',

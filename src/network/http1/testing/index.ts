@@ -1,3 +1,3 @@
 /** Test helpers that parse the whole byte stream of a connection with the codec. */
-export { MessageStream, type ParsedHttpMessage } from './messages.ts';
-export { mutatedMessages, mutateText } from './mutated.ts';
+export { HttpMessageCollector, type ParsedHttpMessage } from './messages.ts';
+export { fuzzedHttpMessages, mutateText } from './mutated.ts';

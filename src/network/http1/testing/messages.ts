@@ -1,19 +1,19 @@
 import {
   ChunkReader,
   chunkedBodyLength,
-  FieldNames,
-  type HeadReader,
+  HeaderNameMatcher,
   type Http1Limits,
-  headIncomplete,
+  type HttpHeadParser,
+  httpHeadIncomplete,
+  httpHeadInvalid,
   limits,
   type ParseProblem,
   RequestReader,
   ResponseReader,
-  refused,
   untilCloseBodyLength,
 } from '../index.ts';
 
-const names = new FieldNames({ 'x-own': 16 });
+const names = new HeaderNameMatcher({ 'x-own': 16 });
 
 /** A message as it was read. */
 export interface ParsedHttpMessage {
@@ -26,7 +26,7 @@ export interface ParsedHttpMessage {
 }
 
 /** Reads the messages of one connection, heads and bodies, in whatever pieces they come. */
-export class MessageStream {
+export class HttpMessageCollector {
   /** The messages so far. The last one may be incomplete. */
   readonly messages: ParsedHttpMessage[] = [];
   problem: ParseProblem | undefined;
@@ -55,7 +55,7 @@ export class MessageStream {
     let at = 0;
     while (at < bytes.length && this.problem === undefined) {
       const end = this.#left === undefined ? this.#takeHead(bytes, at) : this.#takeBody(bytes, at);
-      if (end === refused)
+      if (end === httpHeadInvalid)
         this.problem = this.#left === undefined ? this.reader.problem : this.#chunks.problem;
       if (end < 0) return;
       at = end;
@@ -89,7 +89,7 @@ export class MessageStream {
     }
     const end = left === untilCloseBodyLength ? bytes.length : Math.min(bytes.length, from + left);
     message.body += bytes.toString('latin1', from, end);
-    if (left === untilCloseBodyLength) return headIncomplete;
+    if (left === untilCloseBodyLength) return httpHeadIncomplete;
     this.#left = left - (end - from);
     if (this.#left === 0) this.#end();
     return end;
@@ -102,7 +102,7 @@ export class MessageStream {
   }
 }
 
-function fieldsOf(head: HeadReader): [string, string, number][] {
+function fieldsOf(head: HttpHeadParser): [string, string, number][] {
   return Array.from({ length: head.fieldCount }, (_, index) => [
     head.nameAt(index),
     head.valueAt(index),
@@ -110,17 +110,17 @@ function fieldsOf(head: HeadReader): [string, string, number][] {
   ]);
 }
 
-export interface ReadOptions {
+export interface HttpParseTestOptions {
   readonly answersTo?: readonly string[];
   readonly limits?: Partial<Http1Limits>;
 }
 
 /** Parses the pieces and returns a result that can be compared for equality. */
-export function parseResultOf(pieces: readonly Buffer[], options: ReadOptions = {}) {
-  const stream = new MessageStream(options.answersTo, options.limits);
+export function parseHttpChunks(pieces: readonly Buffer[], options: HttpParseTestOptions = {}) {
+  const stream = new HttpMessageCollector(options.answersTo, options.limits);
   for (const piece of pieces) stream.take(piece);
   const { messages, problem, isBetween } = stream;
   return { messages, problem, isBetween };
 }
 
-export type ParseResult = ReturnType<typeof parseResultOf>;
+export type ParseResult = ReturnType<typeof parseHttpChunks>;

@@ -1,5 +1,5 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { pick } from '../../../foundation/std/testing/index.ts';
+import { pickRandomElement } from '../../../foundation/std/testing/index.ts';
 
 const lines = [
   'GET /probe HTTP/1.1',
@@ -54,7 +54,7 @@ const troublesome = [
  * Generates up to three consecutive messages, most of them valid and some with a few bytes changed. `below`
  * is the prefix of the request paths, each of which is unique.
  */
-export function mutatedMessages(
+export function fuzzedHttpMessages(
   prng: Prng,
   kind: 'requests' | 'answers',
   below: readonly string[] = [],
@@ -70,7 +70,8 @@ export function mutateText(prng: Prng, text: string): string {
   let changed = text;
   for (let left = prng.below(3); left > 0; left--) {
     const at = prng.below(changed.length + 1);
-    changed = changed.slice(0, at) + pick(prng, troublesome) + changed.slice(at + prng.below(3));
+    changed =
+      changed.slice(0, at) + pickRandomElement(prng, troublesome) + changed.slice(at + prng.below(3));
   }
   return changed;
 }
@@ -78,11 +79,11 @@ export function mutateText(prng: Prng, text: string): string {
 function message(prng: Prng, kind: 'requests' | 'answers', below: string): string {
   const head =
     kind === 'requests'
-      ? [pick(prng, lines).replace('/', `${below}/`), 'Host: shop']
-      : [pick(prng, statusLines)];
+      ? [pickRandomElement(prng, lines).replace('/', `${below}/`), 'Host: shop']
+      : [pickRandomElement(prng, statusLines)];
   for (let left = prng.below(4); left > 0; left--)
-    head.push(pick(prng, prng.chance(0.1) ? doubtful : fields));
-  const body = pick(prng, bodies);
+    head.push(pickRandomElement(prng, prng.chance(0.1) ? doubtful : fields));
+  const body = pickRandomElement(prng, bodies);
   // The framing is usually correct, or hardly any message would be parsed to its end.
   if (body !== '' && prng.chance(0.9)) {
     head.push(

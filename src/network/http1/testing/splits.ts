@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ParseResult, parseResultOf, type ReadOptions } from './messages.ts';
+import { type HttpParseTestOptions, type ParseResult, parseHttpChunks } from './messages.ts';
 
 /** Parses the Latin-1 text whole, byte by byte and split at every offset, and expects the same outcome. */
-export function readInAllSplits(text: string, options: ReadOptions = {}): ParseResult {
+export function parseAtEveryChunkBoundary(text: string, options: HttpParseTestOptions = {}): ParseResult {
   const bytes = Buffer.from(text, 'latin1');
-  const whole = parseResultOf([bytes], options);
+  const whole = parseHttpChunks([bytes], options);
   expectSameParseResult(
     whole,
-    parseResultOf(
+    parseHttpChunks(
       Array.from(bytes, (byte) => Buffer.of(byte)),
       options,
     ),
@@ -15,7 +15,7 @@ export function readInAllSplits(text: string, options: ReadOptions = {}): ParseR
   );
   for (let at = 1; at < bytes.length; at++) {
     const parts = [bytes.subarray(0, at), bytes.subarray(at)];
-    expectSameParseResult(whole, parseResultOf(parts, options), `split at ${at}`);
+    expectSameParseResult(whole, parseHttpChunks(parts, options), `split at ${at}`);
   }
   return whole;
 }

@@ -15,7 +15,7 @@
  *
  * Invariant: of two connections with the same peer session, both sides prefer the one adopted later.
  */
-export interface ConnectionChoice {
+export interface ChosenConnectionId {
   /** The id of the peer's incarnation (its session). */
   readonly session: string;
   /** The adoption number, which increases with each connection that the arbiter's process chooses. */
@@ -31,7 +31,7 @@ export function isConnectionArbiter(own: string, peer: string): boolean {
  * `seen` is the number of the last choice that the other side saw, or 0.
  */
 export function shouldAdoptConnection(
-  present: ConnectionChoice | undefined,
+  present: ChosenConnectionId | undefined,
   candidate: { session: string; seen: number },
 ): boolean {
   if (present === undefined || present.session !== candidate.session) return true;
@@ -43,8 +43,8 @@ export function shouldAdoptConnection(
  * chosen as the link.
  */
 export function shouldSwitchConnection(
-  seen: ConnectionChoice | undefined,
-  adopted: ConnectionChoice,
+  seen: ChosenConnectionId | undefined,
+  adopted: ChosenConnectionId,
 ): boolean {
   return seen === undefined || seen.session !== adopted.session || adopted.number > seen.number;
 }
@@ -53,6 +53,6 @@ export function shouldSwitchConnection(
  * Returns the number of the last connection that this incarnation of the arbiter chose, which the other side
  * reports to it.
  */
-export function lastSeenConnectionNumber(seen: ConnectionChoice | undefined, session: string): number {
+export function lastSeenConnectionNumber(seen: ChosenConnectionId | undefined, session: string): number {
   return seen?.session === session ? seen.number : 0;
 }

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { encodeHello, type HelloMessage } from '../hello.ts';
 import { encodeReasonText } from '../reason.ts';
-import { type RefusalReason, refusalCode } from '../refusal.ts';
+import { connectionRefusalCodes, type RefusalReason } from '../refusal.ts';
 import { frameType } from '../wire.ts';
 import { type HandshakeOptions, LinkHandshake } from './handshake.ts';
 import type { HandshakeEffect, HandshakeEvent } from './handshake-events.ts';
@@ -264,7 +264,9 @@ describe('a handshake is refused', () => {
     expect(why).toMatch(/^\?\[31mredx+$/);
     expect(why.length).toBe(200);
     expect(encodeReasonText('ä'.repeat(200)).length).toBe(200);
-    expect(new Set(Object.values(refusalCode)).size).toBe(Object.keys(refusalCode).length);
+    expect(new Set(Object.values(connectionRefusalCodes)).size).toBe(
+      Object.keys(connectionRefusalCodes).length,
+    );
   });
 });
 

@@ -1,7 +1,7 @@
 import { assert, type Core, must, unreachable } from '../../../foundation/std/index.ts';
 import { decodeHello, encodeHello, type HelloMessage } from '../hello.ts';
 import { decodeReasonText, encodeReasonText } from '../reason.ts';
-import { type RefusalReason, refusalCode, refusalReason } from '../refusal.ts';
+import { connectionRefusalCodes, connectionRefusalReasonOf, type RefusalReason } from '../refusal.ts';
 import { frameType } from '../wire.ts';
 import { isConnectionArbiter } from './contest.ts';
 import type {
@@ -10,7 +10,7 @@ import type {
   HandshakeRefusal,
   PeerIdentity,
 } from './handshake-events.ts';
-import { equalProofs, handshakeTranscript } from './transcript.ts';
+import { constantTimeEqualProofs, handshakeTranscript } from './transcript.ts';
 
 export interface HandshakeOptions {
   readonly role: 'dialler' | 'acceptor';
@@ -159,7 +159,7 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
     const { role, own } = this.#options;
     const peer = must(this.#peer, 'the peer whose hello was read');
     const expected = this.#proofsOf(role === 'dialler' ? 'acceptor' : 'dialler', seen);
-    if (!expected.some((each) => equalProofs(proof, each))) {
+    if (!expected.some((each) => constantTimeEqualProofs(proof, each))) {
       const both = `${own.address} and ${peer.address}`;
       const why = `${both} have different cluster keys: start both with the same one.`;
       this.#refuse('key-wrong', why);
@@ -180,14 +180,14 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
 
   #refuse(reason: RefusalReason, why: string): void {
     this.#phase = 'over';
-    const kind = refusalCode[reason];
+    const kind = connectionRefusalCodes[reason];
     this.#effects.push({ type: 'send', frame: frameType.refuse, kind, payload: encodeReasonText(why) });
     this.#effects.push({ type: 'refused', refusal: { reason, why }, there: false });
   }
 
   #refusedThere(code: number, payload: Uint8Array): void {
     this.#phase = 'over';
-    const refusal = { reason: refusalReason(code), why: decodeReasonText(payload) };
+    const refusal = { reason: connectionRefusalReasonOf(code), why: decodeReasonText(payload) };
     this.#effects.push({ type: 'refused', refusal, there: true });
   }
 

@@ -24,7 +24,7 @@ export function handshakeTranscript(of: {
 }
 
 /** Compares in constant time. */
-export function equalProofs(given: Uint8Array, right: Uint8Array): boolean {
+export function constantTimeEqualProofs(given: Uint8Array, right: Uint8Array): boolean {
   if (given.length !== right.length) return false;
   let difference = 0;
   for (let index = 0; index < right.length; index++) {

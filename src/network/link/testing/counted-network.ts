@@ -1,7 +1,7 @@
 import type { ConnectionHandlers, Network } from '../../../foundation/host/index.ts';
 
 /** A network that knows how many connections are open. */
-export class CountedNetwork implements Network {
+export class ConnectionCountingNetwork implements Network {
   open = 0;
   readonly #network: Network;
 

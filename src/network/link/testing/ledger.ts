@@ -5,7 +5,7 @@ import type { RequestOutcome } from '../index.ts';
  * Checks invariants across all processes of a randomized link test, and counts their activity to rule out an
  * idle run.
  */
-export class SwarmChecker {
+export class LinkFuzzInvariantChecker {
   messages = 0;
   readonly outcomes: Record<RequestOutcome['kind'], number> = {
     answered: 0,

@@ -8,7 +8,7 @@ import {
   Links,
   type LinksOptions,
 } from '../index.ts';
-import { sniffingPort } from './sniffing-port.ts';
+import { protocolSniffingAcceptor } from './sniffing-port.ts';
 
 export type TestHost = Pick<Host, 'clock' | 'random' | 'network' | 'faults'>;
 
@@ -43,7 +43,7 @@ export class TestProcess {
     const accept: Accept = (connection) => this.links.accept(connection);
     host.network.listen(
       { host: ip, port: port ?? 0 },
-      options.shared === true ? sniffingPort(accept) : accept,
+      options.shared === true ? protocolSniffingAcceptor(accept) : accept,
       (outcome) => {
         if (!outcome.ok) throw new Error(outcome.failure.message);
         this.#listener = outcome.listener;

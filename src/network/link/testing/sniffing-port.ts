@@ -2,7 +2,7 @@ import type { Accept, ConnectionHandlers } from '../../../foundation/host/index.
 import { linkMagic } from '../index.ts';
 
 /** Imitates a service's shared port: it hands a connection over once its first bytes identify a link. */
-export function sniffingPort(accept: Accept): Accept {
+export function protocolSniffingAcceptor(accept: Accept): Accept {
   return (connection) => {
     let first = new Uint8Array(0);
     let link: ConnectionHandlers | undefined;

@@ -35,7 +35,7 @@ export async function startProcesses(
 }
 
 /** Two processes with a link between them. */
-export async function linkedProcesses(
+export async function startLinkedTestProcesses(
   stage: LinkFixture,
   left: TestProcessOptions = {},
   right: TestProcessOptions = {},

@@ -8,8 +8,8 @@ import {
   type Peer,
   type StreamHandlers,
 } from '../index.ts';
-import { CountedNetwork } from './counted-network.ts';
-import type { SwarmChecker } from './ledger.ts';
+import { ConnectionCountingNetwork } from './counted-network.ts';
+import type { LinkFuzzInvariantChecker } from './ledger.ts';
 
 const port = 7000;
 const requestKind = 2;
@@ -19,12 +19,12 @@ const streamKind = 3;
  * One incarnation of a process that sends messages, requests and streams to all its peers, and checks what it
  * receives.
  */
-export class SwarmProcess {
+export class LinkFuzzTestPeer {
   readonly links: Links;
   readonly host: Host;
-  readonly network: CountedNetwork;
+  readonly network: ConnectionCountingNetwork;
   readonly #name: string;
-  readonly #ledger: SwarmChecker;
+  readonly #ledger: LinkFuzzInvariantChecker;
   readonly #prng: Prng;
   /** For each link that is up: its connection number, and the next sequence number in each direction. */
   readonly #up = new Map<Link, { readonly number: number; out: number; in: number }>();
@@ -32,13 +32,13 @@ export class SwarmProcess {
   constructor(options: {
     readonly host: Host;
     readonly name: string;
-    readonly ledger: SwarmChecker;
+    readonly ledger: LinkFuzzInvariantChecker;
     readonly prng: Prng;
     readonly peers: readonly string[];
   }) {
     const { host, name, ledger, prng } = options;
     this.host = host;
-    this.network = new CountedNetwork(host.network);
+    this.network = new ConnectionCountingNetwork(host.network);
     this.#name = name;
     this.#ledger = ledger;
     this.#prng = prng;

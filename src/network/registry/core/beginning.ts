@@ -33,10 +33,10 @@ export function initialWatchFrames(
   if (missed === undefined || missed.length > Math.max(limits.replayMax, instances.length)) {
     return [{ type: 'snapshot', position, warming, instances }];
   }
-  const frames = missed.map((change) => changeFrame(position.epoch, change));
+  const frames = missed.map((change) => watchFrameForChange(position.epoch, change));
   return [...frames, warming ? { type: 'alive', position } : { type: 'settled', position }];
 }
 
-export function changeFrame(epoch: string, change: Change): WatchFrame {
+export function watchFrameForChange(epoch: string, change: Change): WatchFrame {
   return { type: 'change', position: { epoch, revision: change.revision }, change };
 }

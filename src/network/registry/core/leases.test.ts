@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { must } from '../../../foundation/std/index.ts';
 import type { Instance } from '../../calls/index.ts';
 import { limits } from '../limits.ts';
-import { frameLine, testInstance } from '../testing/lines.ts';
+import { formatWatchFrame, testInstance } from '../testing/lines.ts';
 import { encodeFrame } from '../wire.ts';
 import { LeasesCore } from './leases.ts';
 import type { LeasesEffect, LeasesEvent } from './leases-events.ts';
@@ -19,9 +19,9 @@ function line(effect: LeasesEffect): string {
     case 'remove-done':
       return `${effect.outcome.removed ? 'removed' : 'not removed'} at ${effect.outcome.revision}`;
     case 'send':
-      return `to ${effect.watcher}: ${frameLine(effect.frame)}`;
+      return `to ${effect.watcher}: ${formatWatchFrame(effect.frame)}`;
     case 'broadcast':
-      return `to all: ${frameLine(effect.frame)}`;
+      return `to all: ${formatWatchFrame(effect.frame)}`;
     case 'report':
       return `report ${effect.report.type}`;
   }

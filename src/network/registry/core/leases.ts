@@ -1,10 +1,10 @@
 import { type Core, unreachable } from '../../../foundation/std/index.ts';
 import type { Instance } from '../../calls/index.ts';
 import { mayReplace } from '../incarnation/index.ts';
-import { type Registered, sameInstance, snapshotBytesOf } from '../instance.ts';
+import { instanceSnapshotSizeBytes, type Registered, sameInstance } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
-import { changeFrame, initialWatchFrames } from './beginning.ts';
+import { initialWatchFrames, watchFrameForChange } from './beginning.ts';
 import { FencedIncarnations } from './fences.ts';
 import { ChangeHistory } from './history.ts';
 import type { Held, LeasesEffect, LeasesEvent, LeasesReport, PutDecision } from './leases-events.ts';
@@ -141,7 +141,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     }
 
     const changed = lease === undefined || !sameInstance(lease.instance, instance);
-    const bytes = changed ? snapshotBytesOf(service, instance) : lease.bytes;
+    const bytes = changed ? instanceSnapshotSizeBytes(service, instance) : lease.bytes;
     const bound = this.#exceeded(bytes, lease);
     if (bound !== undefined) return { result: 'full', bound };
 
@@ -271,7 +271,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   #change(change: Change): void {
     this.#revision = change.revision;
     this.#history.append(change);
-    this.#effects.push({ type: 'broadcast', frame: changeFrame(this.#epoch, change) });
+    this.#effects.push({ type: 'broadcast', frame: watchFrameForChange(this.#epoch, change) });
   }
 
   #report(report: LeasesReport): void {

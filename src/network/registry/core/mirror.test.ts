@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { frameLine, testInstance } from '../testing/lines.ts';
+import { formatWatchFrame, testInstance } from '../testing/lines.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { RegistryMirrorCore } from './mirror.ts';
 import type { RegistryMirrorEffect, RegistryMirrorEvent, StoreStatus } from './mirror-events.ts';
@@ -10,9 +10,9 @@ function line(effect: RegistryMirrorEffect): string {
     case 'load':
       return 'load';
     case 'send':
-      return `to ${effect.watcher}: ${frameLine(effect.frame)}`;
+      return `to ${effect.watcher}: ${formatWatchFrame(effect.frame)}`;
     case 'broadcast':
-      return `to all: ${frameLine(effect.frame)}`;
+      return `to all: ${formatWatchFrame(effect.frame)}`;
     case 'end':
       return `end ${effect.watcher}: ${effect.why}`;
     case 'reached':

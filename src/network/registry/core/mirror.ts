@@ -3,7 +3,7 @@ import type { Instance } from '../../calls/index.ts';
 import type { Registered } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
-import { changeFrame, changesSince, initialWatchFrames } from './beginning.ts';
+import { changesSince, initialWatchFrames, watchFrameForChange } from './beginning.ts';
 import { ChangeHistory } from './history.ts';
 import type {
   RegistryMirrorEffect,
@@ -175,7 +175,7 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
     else this.#hide(change.service, change.id);
     this.#history.append(change);
     this.#position = { epoch, revision: change.revision };
-    this.#effects.push({ type: 'broadcast', frame: changeFrame(epoch, change) });
+    this.#effects.push({ type: 'broadcast', frame: watchFrameForChange(epoch, change) });
   }
 
   #show(service: string, instance: Instance): void {

@@ -1,10 +1,10 @@
 import { Simulation } from '../../../verification/simulator/index.ts';
 import { limits } from '../limits.ts';
 import type { StoreEvent } from '../store.ts';
-import { storeAcceptance } from '../testing/store-acceptance.ts';
+import { defineRegistryStoreTests } from '../testing/store-acceptance.ts';
 import { EmbeddedStore } from './embedded-store.ts';
 
-storeAcceptance('embedded', async (options = {}) => {
+defineRegistryStoreTests('embedded', async (options = {}) => {
   const simulation = new Simulation({ seed: 1 });
   const host = simulation.host('registry');
   const events: StoreEvent[] = [];

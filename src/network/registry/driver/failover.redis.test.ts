@@ -11,7 +11,7 @@ import { freePort } from '../../../foundation/ports/index.ts';
 import { limits } from '../limits.ts';
 import { testHost } from '../testing/redis.ts';
 import { RedisServer } from '../testing/redis-server.ts';
-import { StoreSession } from '../testing/store-stage.ts';
+import { RegistryStoreTestClient } from '../testing/store-stage.ts';
 import { redisAddress } from './redis/address.ts';
 import { RedisStore } from './redis-store.ts';
 
@@ -23,7 +23,7 @@ async function startServer(...options: string[]): Promise<RedisServer> {
   return server;
 }
 
-async function openSession(url: string): Promise<StoreSession> {
+async function openSession(url: string): Promise<RegistryStoreTestClient> {
   const store = new RedisStore({ host: testHost, address: redisAddress(url), warmingMs: 0 });
   onTestFinished(() => store.close());
   await store.begun();
@@ -38,7 +38,7 @@ async function openSession(url: string): Promise<StoreSession> {
     stall: async () => {},
     close: async () => {},
   };
-  return new StoreSession(stage, 60_000);
+  return new RegistryStoreTestClient(stage, 60_000);
 }
 
 /** Relays the connections of `server` to the Redis that `target` names when each is opened. */

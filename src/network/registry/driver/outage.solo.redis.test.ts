@@ -5,7 +5,7 @@ import type { PutOutcome, RemoveOutcome, StoreEvent } from '../store.ts';
 import { testInstance } from '../testing/lines.ts';
 import { testHost } from '../testing/redis.ts';
 import { RedisServer } from '../testing/redis-server.ts';
-import { StoreSession, type WatchSession } from '../testing/store-stage.ts';
+import { RegistryStoreTestClient, type WatchFrameRecorder } from '../testing/store-stage.ts';
 import { redisAddress } from './redis/address.ts';
 import { RedisStore } from './redis-store.ts';
 
@@ -26,7 +26,7 @@ async function startServer(...options: string[]): Promise<RedisServer> {
   return server;
 }
 
-async function openSession(url: string, leaseMs = 60_000): Promise<StoreSession> {
+async function openSession(url: string, leaseMs = 60_000): Promise<RegistryStoreTestClient> {
   const events: StoreEvent[] = [];
   const observe = (event: StoreEvent) => events.push(event);
   const store = new RedisStore({ host: testHost, address: redisAddress(url), observe, warmingMs: 500 });
@@ -42,7 +42,7 @@ async function openSession(url: string, leaseMs = 60_000): Promise<StoreSession>
     stall: async () => {},
     close: async () => {},
   };
-  return new StoreSession(stage, leaseMs);
+  return new RegistryStoreTestClient(stage, leaseMs);
 }
 
 async function timed<T>(work: Promise<T>): Promise<{ readonly ms: number; readonly outcome: T }> {
@@ -52,7 +52,7 @@ async function timed<T>(work: Promise<T>): Promise<{ readonly ms: number; readon
 }
 
 /** Expects a put, a removal and a list to fail in time, each with an explanation. */
-async function expectUnavailable(session: StoreSession, why: RegExp): Promise<void> {
+async function expectUnavailable(session: RegistryStoreTestClient, why: RegExp): Promise<void> {
   const { store } = session.stage;
   const request = { service: 'a', id: 'a-1', incarnation: 'none' };
   const asked = [
@@ -66,7 +66,7 @@ async function expectUnavailable(session: StoreSession, why: RegExp): Promise<vo
   expect(ms).toBeLessThan(limits.storeCommandMs + 1_000);
 }
 
-const revisions = (watch: WatchSession): number[] =>
+const revisions = (watch: WatchFrameRecorder): number[] =>
   watch.frames.flatMap((frame) => (frame.type === 'change' ? [frame.position.revision] : []));
 
 describe('while Redis is down', { timeout: 60_000 }, () => {
@@ -187,7 +187,7 @@ describe('when Redis comes back', { timeout: 60_000 }, () => {
 });
 
 describe('a Redis that rejects writes', { timeout: 60_000 }, () => {
-  const refused = (session: StoreSession, why: RegExp) =>
+  const refused = (session: RegistryStoreTestClient, why: RegExp) =>
     until(async () => {
       const outcome: PutOutcome = await session.answerToPut('a-1', 'i1', { port: 9 });
       expect(outcome).toEqual({ result: 'unavailable', why: expect.stringMatching(why) });

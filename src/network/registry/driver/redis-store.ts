@@ -21,7 +21,7 @@ import type { RedisConnection } from './redis/connection.ts';
 import { RedisFailure, redisFailure } from './redis/failures.ts';
 import { ChangeFeed } from './redis/feed.ts';
 import { RedisLeases, type ScriptReply } from './redis/leases.ts';
-import { RedisLink } from './redis/link.ts';
+import { ReconnectingRedisClient } from './redis/link.ts';
 import { redisClockLua } from './redis/prologue.lua.ts';
 import { type RedisScript, runRedisScript, type ScriptOutcome } from './redis/script.ts';
 import { RegistryWatcherSet } from './watchers.ts';
@@ -51,7 +51,7 @@ export class RedisStore implements RegistryStore {
   readonly #step: (event: RegistryMirrorEvent) => void;
   readonly #watchers: RegistryWatcherSet;
   readonly #awaiting = new Map<number, (reached: boolean) => void>();
-  readonly #link: RedisLink;
+  readonly #link: ReconnectingRedisClient;
   readonly #feed: ChangeFeed;
   readonly #onBegun: (() => void)[] = [];
   #run = '';
@@ -79,7 +79,7 @@ export class RedisStore implements RegistryStore {
     this.#leases = leases;
     this.#mirror = new RegistryMirrorCore({ nowMs: nowMs(), historyMax });
     this.#step = drive(this.#mirror, (effect) => this.#perform(effect));
-    this.#link = new RedisLink({
+    this.#link = new ReconnectingRedisClient({
       host,
       address,
       prepare: async (connection) => {

@@ -1,14 +1,14 @@
 import { after } from '../../../foundation/host/index.ts';
 import type { StoreEvent } from '../store.ts';
 import { connectToRedis, isolatedRedisAddress, removeKeys, testHost } from '../testing/redis.ts';
-import { storeAcceptance } from '../testing/store-acceptance.ts';
+import { defineRegistryStoreTests } from '../testing/store-acceptance.ts';
 import { RedisStore } from './redis-store.ts';
 
 const holdMs = 3_000;
 const recoverMs = 1_000;
 
 // Uses the Redis at 127.0.0.1:6379, with a unique key prefix.
-storeAcceptance('Redis', async (options = {}) => {
+defineRegistryStoreTests('Redis', async (options = {}) => {
   (await connectToRedis()).destroy();
   const address = isolatedRedisAddress();
   const events: StoreEvent[] = [];

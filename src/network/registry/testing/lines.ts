@@ -6,7 +6,7 @@ export function testInstance(id: string, incarnation: string, extra: Partial<Ins
 }
 
 /** A frame in one line. `epoch` is shown as `e`, any other as itself. */
-export function frameLine(frame: WatchFrame, epoch = 'e'): string {
+export function formatWatchFrame(frame: WatchFrame, epoch = 'e'): string {
   const at = `${frame.position.epoch === epoch ? 'e' : frame.position.epoch}-${frame.position.revision}`;
   if (frame.type === 'snapshot') {
     const listed = frame.instances.map(({ service, instance: one }) => `${service}/${one.id}`).sort();

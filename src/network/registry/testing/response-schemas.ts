@@ -4,21 +4,21 @@
 import { z } from 'zod';
 import { incarnation, instanceFields, instanceId, serviceName } from '../schemas.ts';
 
-export const putReply = z.object({ revision: z.int(), leaseMs: z.number() });
-export const deleteReply = z.object({ removed: z.boolean(), revision: z.int() });
+export const registerResponseSchema = z.object({ revision: z.int(), leaseMs: z.number() });
+export const deregisterResponseSchema = z.object({ removed: z.boolean(), revision: z.int() });
 
 const instance = z.object({ id: instanceId, ...instanceFields });
 const registered = z.object({ service: serviceName, ...instance.shape });
 
 /** Reply of GET /v1/services/{service}. */
-export const serviceReply = z.object({
+export const serviceResponseSchema = z.object({
   revision: z.int(),
   warming: z.boolean(),
   instances: z.array(instance),
 });
 
 /** Reply of GET /v1/services. */
-export const servicesReply = z.object({
+export const serviceListResponseSchema = z.object({
   revision: z.int(),
   warming: z.boolean(),
   /**
@@ -32,7 +32,7 @@ export const servicesReply = z.object({
 });
 
 /** Data of the events of GET /v1/watch, by event name. */
-export const watchEvents = {
+export const watchEventSchemas = {
   snapshot: z.object({ revision: z.int(), warming: z.boolean(), instances: z.array(registered) }),
   change: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('put'), revision: z.int(), service: serviceName, instance }),

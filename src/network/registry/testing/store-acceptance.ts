@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { encodeFrame } from '../wire.ts';
-import { type MakeStoreFixture, type OpenOptions, StoreSession } from './store-stage.ts';
+import {
+  type MakeStoreFixture,
+  type RegistryStoreFixtureOptions,
+  RegistryStoreTestClient,
+} from './store-stage.ts';
 
 /** A lease that is long enough not to expire during a test on a busy machine. */
 const longMs = 60_000;
@@ -11,14 +15,14 @@ const testMs = 60_000;
 /** Each test has its own store, so those that mostly wait run concurrently. */
 const waiting = { timeout: testMs, concurrent: true };
 
-type Play = (session: StoreSession) => Promise<void>;
+type Play = (session: RegistryStoreTestClient) => Promise<void>;
 
 /** Registers the tests that every `RegistryStore` must pass. */
-export function storeAcceptance(name: string, make: MakeStoreFixture): void {
-  const on = (leaseMs: number, options: OpenOptions, play: Play) => async () => {
+export function defineRegistryStoreTests(name: string, make: MakeStoreFixture): void {
+  const on = (leaseMs: number, options: RegistryStoreFixtureOptions, play: Play) => async () => {
     const stage = await make(options);
     try {
-      const session = new StoreSession(stage, leaseMs);
+      const session = new RegistryStoreTestClient(stage, leaseMs);
       if (options.warmingMs === 0) await whenSettled(session);
       await play(session);
     } finally {
@@ -336,7 +340,7 @@ export function storeAcceptance(name: string, make: MakeStoreFixture): void {
   });
 }
 
-async function whenSettled(session: StoreSession): Promise<void> {
+async function whenSettled(session: RegistryStoreTestClient): Promise<void> {
   const watch = session.watch();
   const isSettled = () =>
     watch.frames.some((frame) => frame.type === 'settled' || (frame.type === 'snapshot' && !frame.warming));

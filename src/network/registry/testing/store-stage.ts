@@ -9,9 +9,9 @@ import type {
   WatchRequest,
 } from '../store.ts';
 import type { Position, WatchFrame } from '../watch-frame.ts';
-import { frameLine, testInstance } from './lines.ts';
+import { formatWatchFrame, testInstance } from './lines.ts';
 
-export interface OpenOptions {
+export interface RegistryStoreFixtureOptions {
   readonly warmingMs?: number;
   readonly historyMax?: number;
 }
@@ -32,10 +32,10 @@ export interface StoreFixture {
   close(): Promise<void>;
 }
 
-export type MakeStoreFixture = (options?: OpenOptions) => Promise<StoreFixture>;
+export type MakeStoreFixture = (options?: RegistryStoreFixtureOptions) => Promise<StoreFixture>;
 
 /** A concise test API for a store, which returns outcomes and frames as lines of text. */
-export class StoreSession {
+export class RegistryStoreTestClient {
   readonly stage: StoreFixture;
   readonly leaseMs: number;
   epoch = '';
@@ -92,8 +92,8 @@ export class StoreSession {
       .join(' ');
   }
 
-  watch(service?: string, from?: Position): WatchSession {
-    return new WatchSession(this, { service, from });
+  watch(service?: string, from?: Position): WatchFrameRecorder {
+    return new WatchFrameRecorder(this, { service, from });
   }
 
   /** The position at the given revision of the store's current epoch. */
@@ -117,13 +117,13 @@ export class StoreSession {
 }
 
 /** Records the frames sent to one watcher. Its lines omit keep-alives, unless there is nothing else. */
-export class WatchSession {
+export class WatchFrameRecorder {
   readonly frames: WatchFrame[] = [];
-  readonly #session: StoreSession;
+  readonly #session: RegistryStoreTestClient;
   readonly close: () => void;
   ended: string | undefined;
 
-  constructor(session: StoreSession, request: WatchRequest) {
+  constructor(session: RegistryStoreTestClient, request: WatchRequest) {
     this.#session = session;
     this.close = session.stage.store.watch(
       request,
@@ -137,7 +137,7 @@ export class WatchSession {
   get lines(): readonly string[] {
     const epoch = this.frames[0]?.position.epoch;
     const told = this.frames.filter(({ type }, index) => type !== 'alive' || index === 0);
-    return told.map((frame) => frameLine(frame, epoch));
+    return told.map((frame) => formatWatchFrame(frame, epoch));
   }
 
   /** Resolves to the lines once there are `count` of them. */

@@ -1,7 +1,7 @@
 // Objects for cert-manager and for the Prometheus Operator.
 
 import { must } from '../../../foundation/std/index.ts';
-import { clusterServerName, identityHost } from '../../../foundation/tls/index.ts';
+import { clusterServerName, serviceIdentityDnsName } from '../../../foundation/tls/index.ts';
 import { identityOf } from '../../topology/index.ts';
 import type { Deployment, Workload } from '../plan.ts';
 import type { KubernetesOptions } from './options.ts';
@@ -21,7 +21,7 @@ export function dnsNamesOf(deployment: Deployment, options: KubernetesOptions): 
   const names = new Map<string, string[]>();
   for (const workload of deployment.workloads) {
     const secret = tlsSecretOf(workload, deployment, options);
-    const own = identityHost(identityOf(workload.spec));
+    const own = serviceIdentityDnsName(identityOf(workload.spec));
     if (secret !== undefined)
       names.set(secret, [clusterServerName, ...(deployment.serviceIdentity ? [own] : [])]);
   }

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 export const repositoryRoot = fileURLToPath(new URL('../../../..', import.meta.url));
 export const holdfastBin = join(repositoryRoot, 'src/cli/bin.mjs');
 
-export interface RunOptions {
+export interface RunProgramOptions {
   readonly cwd?: string;
   readonly input?: string | Buffer;
   readonly env?: NodeJS.ProcessEnv;
@@ -20,7 +20,7 @@ export interface RunOptions {
 export async function runProgram(
   program: string,
   args: readonly string[],
-  options: RunOptions = {},
+  options: RunProgramOptions = {},
 ): Promise<Buffer> {
   const child = spawn(program, args, { ...options, timeout: 600_000, killSignal: 'SIGKILL' });
   child.stdin.on('error', () => {}).end(options.input);
@@ -41,7 +41,7 @@ const locate = (name: string): string => String(execFileSync('sh', ['-c', `comma
  */
 export class Podman {
   readonly folder: string;
-  readonly as: RunOptions;
+  readonly as: RunProgramOptions;
 
   constructor() {
     const user = process.env.PODMAN_USER ?? userInfo().username;

@@ -8,13 +8,13 @@ import { expect } from 'vitest';
 const root = path.resolve(import.meta.dirname, '../../../..');
 
 /** An `sh` block of a guide, and the `text` block after it, in which `...` stands for any text. */
-export interface GuideStep {
+export interface GuideShellStep {
   readonly heading: string;
   readonly script: string;
   readonly expected: string | undefined;
 }
 
-export function guideStepsOf(page: string): GuideStep[] {
+export function readGuideShellSteps(page: string): GuideShellStep[] {
   const sections = readFileSync(path.join(root, `docs/${page}.md`), 'utf8').split('\n## ');
   return sections.flatMap((section) => {
     const [heading = ''] = section.split('\n');
@@ -28,7 +28,7 @@ export function guideStepsOf(page: string): GuideStep[] {
 }
 
 /** Runs scripts in bash as one terminal would: variables and functions stay defined for the next script. */
-export class Terminal {
+export class PersistentBashSession {
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'holdfast-terminal-'));
   readonly #state = path.join(this.#folder, 'state.sh');
   readonly #options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv };
@@ -51,7 +51,7 @@ export class Terminal {
    * Runs a step and checks its output. A step that only reads logs or a saga's state is repeated until it
    * matches.
    */
-  async follow({ heading, script, expected }: GuideStep): Promise<void> {
+  async follow({ heading, script, expected }: GuideShellStep): Promise<void> {
     const pattern = patternOf(expected ?? '');
     const isEventual = /^(holdfast logs|api \S+ GET \/transactions)/m.test(script);
     if (isEventual) {

@@ -13,7 +13,7 @@ interface User {
 }
 
 /** A user of the four example systems, through their gateway. */
-export class ExampleClient {
+export class ExampleSystemsClient {
   readonly #gateway: string;
 
   constructor(gateway: string) {
@@ -113,7 +113,7 @@ export class ExampleClient {
     return { id, headers: { authorization: `Bearer ${token}` } };
   }
 
-  async must(...request: Parameters<ExampleClient['ask']>): Promise<Body> {
+  async must(...request: Parameters<ExampleSystemsClient['ask']>): Promise<Body> {
     const { status, body } = await this.ask(...request);
     expect(status, `${request[0]} ${request[1]}: ${JSON.stringify(body)}`).toBeLessThan(300);
     return body;

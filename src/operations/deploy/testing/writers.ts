@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { expect, vi } from 'vitest';
-import { type ExampleClient, longWaitOptions } from './visit.ts';
+import { type ExampleSystemsClient, longWaitOptions } from './visit.ts';
 
 /** Makes one write, and resolves to the check that it is still there. */
 type Writer = (count: number) => Promise<() => Promise<void>>;
@@ -17,7 +17,7 @@ export class BackgroundWriters {
   #isStopped = true;
   #running: Promise<unknown> = Promise.resolve();
 
-  static async open(visit: ExampleClient): Promise<BackgroundWriters> {
+  static async open(visit: ExampleSystemsClient): Promise<BackgroundWriters> {
     const { data: toys } = await visit.must('GET', '/toystore/products');
     const barber = await visit.join('barber', 'employee');
     return new BackgroundWriters({

@@ -19,7 +19,7 @@ export const breakingChange = (id: string, problem: string, remedy: string): Rel
   remedy,
 });
 
-export const warningChange = (id: string, problem: string, remedy: string): ReleaseChange => ({
+export const warningReleaseChange = (id: string, problem: string, remedy: string): ReleaseChange => ({
   id,
   severity: 'warning',
   problem,
@@ -27,7 +27,7 @@ export const warningChange = (id: string, problem: string, remedy: string): Rele
 });
 
 /** Looks up an own property only, because a name may be `constructor`. */
-export const ownEntryOf = <Value>(
+export const getOwnRecordValue = <Value>(
   entries: RecordByName<Value> | undefined,
   name: string,
 ): Value | undefined => (entries !== undefined && Object.hasOwn(entries, name) ? entries[name] : undefined);

@@ -4,7 +4,13 @@ import type {
   DeclaredService,
   RecordByName,
 } from '../declarations/wire.ts';
-import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
+import {
+  addedEntries,
+  breakingChange,
+  getOwnRecordValue,
+  type ReleaseChange,
+  warningReleaseChange,
+} from './change.ts';
 import { compareValueSchemas } from './values.ts';
 
 export function compareConsumers(
@@ -16,7 +22,7 @@ export function compareConsumers(
 
   return Object.entries(before.consumers).flatMap(([name, old]) => {
     const id = `consumer:${service}.${name}`;
-    const current = ownEntryOf(after.consumers, name);
+    const current = getOwnRecordValue(after.consumers, name);
     if (current !== undefined) return compareConsumer(id, old, current);
 
     const successors = added.filter(([, { source }]) => source === old.source).map(([each]) => each);
@@ -54,7 +60,7 @@ function compareConsumer(id: string, old: DeclaredConsumer, current: DeclaredCon
     ),
   );
   const gained = addedEntries(old.events, current.events).map(([event]) =>
-    warningChange(
+    warningReleaseChange(
       id,
       `Its old instances skip ${event} during the rollout.`,
       'If none may be missed, publish it in a later release, or give it a consumer of its own.',
@@ -86,7 +92,7 @@ export function compareEvents(
       const isAbandoned = oldWriters.has(event) && newReaders.has(event);
       const problem = 'It is no longer published, and a consumer still waits for it.';
       return isAbandoned
-        ? [...stored, warningChange(id, problem, 'Publish it until no consumer needs it.')]
+        ? [...stored, warningReleaseChange(id, problem, 'Publish it until no consumer needs it.')]
         : stored;
     }
 

@@ -1,5 +1,11 @@
 import type { DeclaredQueue, DeclaredService } from '../declarations/wire.ts';
-import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
+import {
+  addedEntries,
+  breakingChange,
+  getOwnRecordValue,
+  type ReleaseChange,
+  warningReleaseChange,
+} from './change.ts';
 import { compareValueSchemas } from './values.ts';
 
 export function compareQueues(
@@ -11,7 +17,7 @@ export function compareQueues(
 
   return Object.entries(before.queues).flatMap(([name, old]) => {
     const id = `${old.kind}:${service}.${name}`;
-    const current = ownEntryOf(after.queues, name);
+    const current = getOwnRecordValue(after.queues, name);
     if (current === undefined) {
       const successors = added.filter(([, { kind }]) => kind === old.kind).map(([each]) => each);
       return describeRemoval(id, name, old, successors);
@@ -64,7 +70,7 @@ function describeRemoval(
       'It is gone, and a new schedule would run beside it during the rollout.',
       rename,
     );
-  return warningChange(
+  return warningReleaseChange(
     id,
     'It is removed, so an unfinished run stays without a handler.',
     'Cancel that with `holdfast jobs cancel`.',

@@ -1,5 +1,5 @@
 import type { DeclaredMigration, DeclaredService } from '../declarations/wire.ts';
-import { breakingChange, type ReleaseChange, warningChange } from './change.ts';
+import { breakingChange, type ReleaseChange, warningReleaseChange } from './change.ts';
 import { applyDdlStatements, type SqlColumn, type SqlTable, type SqlTables } from './tables.ts';
 
 const removeLater =
@@ -75,7 +75,7 @@ function describePending(id: string, { isBreaking, statements }: DeclaredMigrati
   }
   if (statements !== undefined) return [];
   return [
-    warningChange(
+    warningReleaseChange(
       id,
       'Its function needs a database, so it was not checked.',
       'Run `holdfast simulate --from`.',
@@ -112,7 +112,7 @@ function compareTable(subject: string, old: SqlTable, current: SqlTable | undefi
     .filter((constraint) => !old.constraints.has(constraint))
     .filter(concernsOldColumns)
     .map((constraint) =>
-      warningChange(
+      warningReleaseChange(
         id,
         `The new constraint "${compact(constraint)}" may refuse stored rows, or writes of old instances.`,
         'Check the stored rows, and release code that keeps the rule first.',

@@ -1,5 +1,5 @@
 import type { DeclaredOperation, DeclaredService } from '../declarations/wire.ts';
-import { breakingChange, ownEntryOf, type ReleaseChange } from './change.ts';
+import { breakingChange, getOwnRecordValue, type ReleaseChange } from './change.ts';
 import { compareValueSchemas } from './values.ts';
 
 const addBeside = 'Keep the operation as it was, and add a new one beside it.';
@@ -16,7 +16,7 @@ export function compareOperations(
     const id = `operation:${service}.${name}`;
     const current =
       Object.values(after.operations).find((each) => routeOf(each) === routeOf(old)) ??
-      ownEntryOf(after.operations, name);
+      getOwnRecordValue(after.operations, name);
     if (current !== undefined)
       return [...compareTerms(id, old, current), ...compareSchemas(id, old, current)];
 
@@ -71,7 +71,7 @@ function compareTerms(id: string, old: DeclaredOperation, current: DeclaredOpera
   }
 
   for (const [reason, { status }] of Object.entries(old.errors)) {
-    const failure = ownEntryOf(current.errors, reason);
+    const failure = getOwnRecordValue(current.errors, reason);
     if (failure !== undefined && failure.status !== status)
       report(`The status of its failure ${reason} changes.`, 'Keep the status, and add a new failure.');
   }
@@ -87,7 +87,7 @@ function compareSchemas(id: string, old: DeclaredOperation, current: DeclaredOpe
       compareValueSchemas({ id, flow: 'response', name, writer: current.returns[name], reader }),
   );
   const failures = Object.entries(old.errors).flatMap(([reason, { data: reader }]) => {
-    const failure = ownEntryOf(current.errors, reason);
+    const failure = getOwnRecordValue(current.errors, reason);
     if (failure === undefined) return [];
     return compareValueSchemas({
       id,

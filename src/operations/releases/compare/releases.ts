@@ -1,17 +1,17 @@
 import type { DeclaredRelease, DeclaredService } from '../declarations/wire.ts';
-import { breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
+import { breakingChange, getOwnRecordValue, type ReleaseChange, warningReleaseChange } from './change.ts';
 import { compareConsumers, compareEvents } from './events.ts';
 import { compareQueues } from './jobs.ts';
 import { compareMigrations } from './migrations.ts';
 import { compareOperations } from './operations.ts';
-import { compareActions, compareSagas } from './sagas.ts';
+import { compareParticipantActions, compareSagas } from './sagas.ts';
 
 const comparisons = [
   compareOperations,
   compareConsumers,
   compareQueues,
   compareSagas,
-  compareActions,
+  compareParticipantActions,
   compareMigrations,
 ];
 
@@ -21,7 +21,9 @@ const comparisons = [
  */
 export function compareReleases(before: DeclaredRelease, after: DeclaredRelease): ReleaseChange[] {
   const changes = [
-    ...Object.entries(before).flatMap(([name, old]) => compareService(name, old, ownEntryOf(after, name))),
+    ...Object.entries(before).flatMap(([name, old]) =>
+      compareService(name, old, getOwnRecordValue(after, name)),
+    ),
     ...compareEvents(declaringServices(before), declaringServices(after)),
   ];
 
@@ -50,7 +52,11 @@ function compareService(
   if (old === 'command') return [];
   if (current === 'command')
     return [
-      warningChange(id, 'It becomes a command, which declares nothing.', 'Compare its routes yourself.'),
+      warningReleaseChange(
+        id,
+        'It becomes a command, which declares nothing.',
+        'Compare its routes yourself.',
+      ),
     ];
   return comparisons.flatMap((compare) => compare(name, old, current));
 }

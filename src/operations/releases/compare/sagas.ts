@@ -1,5 +1,11 @@
 import type { DeclaredSaga, DeclaredService, DeclaredStep } from '../declarations/wire.ts';
-import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
+import {
+  addedEntries,
+  breakingChange,
+  getOwnRecordValue,
+  type ReleaseChange,
+  warningReleaseChange,
+} from './change.ts';
 import { compareValueSchemas } from './values.ts';
 
 export function compareSagas(
@@ -10,7 +16,7 @@ export function compareSagas(
   return Object.entries(before.sagas).flatMap(([name, old]) => {
     const subject = `${service}.${name}`;
     const id = `saga:${subject}`;
-    const current = ownEntryOf(after.sagas, name);
+    const current = getOwnRecordValue(after.sagas, name);
     if (current === undefined) {
       const remedy =
         'Keep it in "sagas" under this name, until `holdfast transactions ls` shows none unfinished.';
@@ -35,7 +41,7 @@ function compareSteps(saga: string, before: DeclaredSaga, after: DeclaredSaga): 
 
   return Object.entries(before.steps).flatMap(([name, old]) => {
     const id = `step:${saga}.${name}`;
-    const current = ownEntryOf(after.steps, name);
+    const current = getOwnRecordValue(after.steps, name);
     if (current !== undefined) return compareStep(id, old, current);
 
     const successors = added.filter(([, { kind }]) => kind === old.kind).map(([each]) => each);
@@ -90,7 +96,7 @@ function describeReplacement(old: DeclaredStep, current: DeclaredStep): string |
 }
 
 /** Compares the actions that the service performs as a participant in other services' transactions. */
-export function compareActions(
+export function compareParticipantActions(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
@@ -98,7 +104,9 @@ export function compareActions(
   const { actions } = after;
   if (before.actions === undefined || actions === undefined) {
     const problem = 'Its actions cannot be compared, because `actions` needs a started service.';
-    return [warningChange(`service:${service}`, problem, 'Use the context only inside the handlers.')];
+    return [
+      warningReleaseChange(`service:${service}`, problem, 'Use the context only inside the handlers.'),
+    ];
   }
 
   return Object.entries(before.actions).flatMap(([name, writer]) => {

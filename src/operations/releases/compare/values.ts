@@ -3,7 +3,7 @@
  * so on.
  */
 import type { DeclaredSchema } from '../declarations/wire.ts';
-import { type ReleaseChange, warningChange } from './change.ts';
+import { type ReleaseChange, warningReleaseChange } from './change.ts';
 import { type SchemaMismatch, schemaMismatchesOf } from './schemas.ts';
 
 interface Flow {
@@ -71,7 +71,7 @@ const flows = {
   },
 } satisfies Record<string, Flow>;
 
-export interface ValueComparison {
+export interface ValueSchemaComparison {
   readonly id: string;
   readonly flow: keyof typeof flows;
   /** What the value is called, such as `input`. */
@@ -80,11 +80,17 @@ export interface ValueComparison {
   readonly reader: DeclaredSchema;
 }
 
-export function compareValueSchemas({ id, flow, name, writer, reader }: ValueComparison): ReleaseChange[] {
+export function compareValueSchemas({
+  id,
+  flow,
+  name,
+  writer,
+  reader,
+}: ValueSchemaComparison): ReleaseChange[] {
   if (reader === undefined) return [];
   if (writer === 'opaque' || reader === 'opaque') {
     const remedy = 'Use a schema that implements Standard JSON Schema, or compare it yourself.';
-    return [warningChange(id, `The schema of ${name} cannot be compared.`, remedy)];
+    return [warningReleaseChange(id, `The schema of ${name} cannot be compared.`, remedy)];
   }
 
   // Without a schema, a request has no fields and a saga's value is unknown.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Distribution, DistributionSum, subtractDistribution } from './distribution.ts';
+import { type Distribution, HistogramAccumulator, subtractDistribution } from './distribution.ts';
 
 const { NEGATIVE_INFINITY: none, POSITIVE_INFINITY: endless } = Number;
 
@@ -13,7 +13,7 @@ function of(...buckets: readonly (readonly [number, number, number])[]): Distrib
 }
 
 function quantiles(some: Distribution, ...shares: number[]): (number | undefined)[] {
-  const mixture = new DistributionSum();
+  const mixture = new HistogramAccumulator();
   mixture.add(some, 0.5);
   mixture.add(some, 0.5);
   return shares.map((share) => mixture.quantile(share));

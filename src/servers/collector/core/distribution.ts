@@ -40,7 +40,7 @@ function middleOf({ lower, upper }: HistogramBucket): number {
 }
 
 /** Sums weighted histograms from many instances, even if their buckets differ. */
-export class DistributionSum {
+export class HistogramAccumulator {
   count = 0;
   sum = 0;
   /** The buckets, keyed by upper bound. */

@@ -4,9 +4,9 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { RawRequest } from '../otlp/decode.ts';
 import { contentTypes } from '../otlp/responses.ts';
-import type { ForwardSettings } from '../settings.ts';
+import type { OtlpForwardingSettings } from '../settings.ts';
 
-export interface ForwarderOptions extends ForwardSettings {
+export interface ForwarderOptions extends OtlpForwardingSettings {
   readonly host: Pick<Host, 'clock' | 'random'>;
   readonly log: Logger;
 }

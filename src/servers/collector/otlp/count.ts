@@ -9,7 +9,13 @@ import type { ProtobufReader } from './reader.ts';
  */
 
 /** The lists whose items are records, by their names in protobuf and in JSON. */
-export const recordListNames = new Set(['spans', 'log_records', 'logRecords', 'data_points', 'dataPoints']);
+export const otlpRecordListFieldNames = new Set([
+  'spans',
+  'log_records',
+  'logRecords',
+  'data_points',
+  'dataPoints',
+]);
 
 /**
  * Counts messages, and charges those that are records to `budget`. Scalars cost less because they are not
@@ -37,7 +43,7 @@ export function countProtobufValues(
     if (field?.message !== undefined) {
       // A span event or link counts extra, because it is copied into a second object and then into JSON.
       count += field.name === 'events' || field.name === 'links' ? 3 : 1;
-      if (recordListNames.has(field.name)) budget.addRecords(1);
+      if (otlpRecordListFieldNames.has(field.name)) budget.addRecords(1);
       messages.push({ schema: field.message, end: reader.enter() });
     } else {
       const start = reader.pos;

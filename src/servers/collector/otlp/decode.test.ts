@@ -11,7 +11,7 @@ import { findTrace, findTraces } from '../query/traces.ts';
 import {
   logsRequest,
   metricsRequest,
-  nanoseconds,
+  msToNanoseconds,
   otlpAttributes,
   tracesRequest,
 } from '../testing/messages.ts';
@@ -22,7 +22,7 @@ const nowMs = Date.UTC(2026, 1, 3, 12);
 const store = new StoreUnderTest();
 afterAll(() => store.remove());
 
-const time = { timeUnixNano: nanoseconds(nowMs), startTimeUnixNano: nanoseconds(nowMs - 1_000) };
+const time = { timeUnixNano: msToNanoseconds(nowMs), startTimeUnixNano: msToNanoseconds(nowMs - 1_000) };
 const fields = { 'http.route': '/orders', code: 503, isLast: true };
 const point = { ...time, attributes: otlpAttributes(fields) };
 const histogram = { ...point, count: 3n, sum: 7, bucketCounts: [1n, 2n], explicitBounds: [2] };
@@ -38,11 +38,11 @@ const requests: readonly (readonly [OtlpSignal, Uint8Array])[] = [
         traceId: Buffer.alloc(16, 1),
         spanId: Buffer.alloc(8, 1),
         name: 'a span',
-        startTimeUnixNano: nanoseconds(nowMs),
-        endTimeUnixNano: nanoseconds(nowMs + 1),
+        startTimeUnixNano: msToNanoseconds(nowMs),
+        endTimeUnixNano: msToNanoseconds(nowMs + 1),
         attributes: otlpAttributes(fields),
         events: [
-          { timeUnixNano: nanoseconds(nowMs), name: 'an event', attributes: otlpAttributes(fields) },
+          { timeUnixNano: msToNanoseconds(nowMs), name: 'an event', attributes: otlpAttributes(fields) },
         ],
         links: [{ traceId: Buffer.alloc(16, 2), spanId: Buffer.alloc(8, 2) }],
       },

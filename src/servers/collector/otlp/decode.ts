@@ -19,7 +19,7 @@ import { limits } from '../limits.ts';
 import type { TelemetryBatch } from '../records.ts';
 import { RejectionCounts } from '../refusals.ts';
 import { DecodedSizeBudget } from './budget.ts';
-import { countJsonValues, countProtobufValues, recordListNames } from './count.ts';
+import { countJsonValues, countProtobufValues, otlpRecordListFieldNames } from './count.ts';
 import { readOtlpLogs } from './logs.ts';
 import { readOtlpMetricPoints } from './metrics.ts';
 import { ProtobufReader } from './reader.ts';
@@ -127,7 +127,7 @@ function prepare(value: JsonValue, budget: DecodedSizeBudget): void {
     }
     for (const name in value) {
       const list = value[name];
-      if (Array.isArray(list) && recordListNames.has(name)) budget.addRecords(list.length);
+      if (Array.isArray(list) && otlpRecordListFieldNames.has(name)) budget.addRecords(list.length);
     }
   }
   for (const each of Object.values(value)) prepare(each, budget);

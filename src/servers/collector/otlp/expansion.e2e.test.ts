@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CollectorUnderTest, startCollector } from '../testing/collector.ts';
-import { expandingRequests } from '../testing/expanding.ts';
+import { decompressionBombRequests } from '../testing/expanding.ts';
 import { logsRequest } from '../testing/messages.ts';
 
 let collector: CollectorUnderTest;
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => collector?.stop());
 
-it.each(expandingRequests(Date.now()))('responds 413 to %s in %s', async (_what, signal, make) => {
+it.each(decompressionBombRequests(Date.now()))('responds 413 to %s in %s', async (_what, signal, make) => {
   const body = make();
   const type = typeof body === 'string' ? 'application/json' : 'application/x-protobuf';
   const headers = { 'content-type': type, 'content-encoding': 'gzip' };

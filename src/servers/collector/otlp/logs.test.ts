@@ -6,14 +6,19 @@ import {
   ResourceLogsSchema,
 } from '../gen/otlp_pb.js';
 import { RejectionCounts } from '../refusals.ts';
-import { logsRequest, nanoseconds, otlpAttributes, shopResource } from '../testing/messages.ts';
+import {
+  logsRequest,
+  msToNanoseconds,
+  otlpAttributes,
+  testResourceAttributes,
+} from '../testing/messages.ts';
 import { readOtlpLogs } from './logs.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
 
 function read(record: MessageInitShape<typeof LogRecordSchema>, scope = '') {
   const scopeLogs = [{ scope: { name: scope }, logRecords: [record] }];
-  const resourceLogs = [{ resource: { attributes: otlpAttributes(shopResource) }, scopeLogs }];
+  const resourceLogs = [{ resource: { attributes: otlpAttributes(testResourceAttributes) }, scopeLogs }];
   const request = create(ExportLogsServiceRequestSchema, { resourceLogs });
   const body = Buffer.from(toBinary(ExportLogsServiceRequestSchema, request));
   const [first] = readOtlpLogs(body, new RejectionCounts(), nowMs);
@@ -65,9 +70,9 @@ it('decodes every kind of attribute value, both fresh and from the cache', () =>
 });
 
 it('falls back to the observed time and the severity text', () => {
-  const seen = { observedTimeUnixNano: nanoseconds(nowMs - 5) + 999_999n, severityText: 'WARN' };
+  const seen = { observedTimeUnixNano: msToNanoseconds(nowMs - 5) + 999_999n, severityText: 'WARN' };
   expect(read(seen)).toMatchObject({ timeMs: nowMs - 5, level: 4 });
-  expect(read({ ...seen, timeUnixNano: nanoseconds(nowMs - 9), severityNumber: 17 })).toMatchObject({
+  expect(read({ ...seen, timeUnixNano: msToNanoseconds(nowMs - 9), severityNumber: 17 })).toMatchObject({
     timeMs: nowMs - 9,
     level: 5,
   });
@@ -78,7 +83,10 @@ it('reads a resource that follows its records, and replaces invalid UTF-8', () =
     Buffer.from(toBinary(ResourceLogsSchema, create(ResourceLogsSchema, message)));
   const line = part({ scopeLogs: [{ logRecords: [{ body: text('a?b') }] }] });
   line[line.indexOf('?')] = 0xff;
-  const both = Buffer.concat([line, part({ resource: { attributes: otlpAttributes(shopResource) } })]);
+  const both = Buffer.concat([
+    line,
+    part({ resource: { attributes: otlpAttributes(testResourceAttributes) } }),
+  ]);
   const records = readOtlpLogs(
     Buffer.concat([Buffer.from([10, both.length]), both]),
     new RejectionCounts(),

@@ -2,11 +2,11 @@ import { create, type DescMessage, fromBinary, type MessageShape } from '@bufbui
 import { InstrumentationScopeSchema, ResourceSchema } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type LogLevelName, type LogRecord, logLevels, type TelemetrySource } from '../records.ts';
-import { type RejectionCounts, type RejectionReason, timestampRefusal } from '../refusals.ts';
+import { type RejectionCounts, type RejectionReason, timestampRejectionReason } from '../refusals.ts';
 import { DecodedSizeBudget } from './budget.ts';
 import { readAttribute, readAttributeValue, type StoredAttribute, toStoredAttribute } from './fields.ts';
 import { ProtobufReader } from './reader.ts';
-import { attributeTextOf, telemetrySourceOf, validId } from './values.ts';
+import { attributeTextOf, telemetrySourceOf, validTraceOrSpanId } from './values.ts';
 
 /**
  * Log records are by far the largest volume, so they are converted to rows straight from protobuf. Going
@@ -87,8 +87,8 @@ function readLog(
     else if (field === 3) severityText = reader.text();
     else if (field === 5) body = attributeTextOf(readAttributeValue(reader));
     else if (field === 6) fields.push(readAttribute(reader));
-    else if (field === 9) traceId = validId(reader.part(reader.enter()), 16) ?? null;
-    else if (field === 10) spanId = validId(reader.part(reader.enter()), 8) ?? null;
+    else if (field === 9) traceId = validTraceOrSpanId(reader.part(reader.enter()), 16) ?? null;
+    else if (field === 10) spanId = validTraceOrSpanId(reader.part(reader.enter()), 8) ?? null;
     else if (field === 12) fields.push(toStoredAttribute('event.name', reader.text()));
     else reader.skip(wireType, field);
   }
@@ -98,7 +98,7 @@ function readLog(
 
   // The event time, or else the observed time, or else now (OTLP, LogRecord.time_unix_nano).
   const timeMs = happenedMs || seenMs || nowMs;
-  const wrong = timestampRefusal(timeMs, nowMs);
+  const wrong = timestampRejectionReason(timeMs, nowMs);
   if (wrong !== undefined) return wrong;
 
   const json = `{${fields.map((field) => field.json).join()}}`;

@@ -7,14 +7,14 @@ import {
   type NumberDataPoint,
 } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
-import type { MetricSeries, PointRecord, SeriesKind, TelemetrySource } from '../records.ts';
-import { type RejectionCounts, type RejectionReason, timestampRefusal } from '../refusals.ts';
+import type { MetricPointRecord, MetricSeries, SeriesKind, TelemetrySource } from '../records.ts';
+import { type RejectionCounts, type RejectionReason, timestampRejectionReason } from '../refusals.ts';
 import { explicitBuckets, exponentialBuckets } from './buckets.ts';
 import type { DecodedSizeBudget } from './budget.ts';
 import {
   boundedJson,
   nanosecondsToMs,
-  orderedJson,
+  sortedKeysJson,
   telemetrySourceOf,
   toJsonAttributes,
 } from './values.ts';
@@ -28,8 +28,8 @@ export function readOtlpMetricPoints(
   refused: RejectionCounts,
   nowMs: number,
   budget: DecodedSizeBudget,
-): PointRecord[] {
-  const records: PointRecord[] = [];
+): MetricPointRecord[] {
+  const records: MetricPointRecord[] = [];
   chargePoints(request, budget);
   for (const { resource, scopeMetrics } of request.resourceMetrics) {
     const source = telemetrySourceOf(resource, budget);
@@ -39,12 +39,12 @@ export function readOtlpMetricPoints(
         if ((point.flags & noValueFlag) !== 0) continue;
         const timeMs = nanosecondsToMs(point.timeUnixNano);
         const measured = measuredOf(point);
-        const wrong = typeof measured === 'string' ? measured : timestampRefusal(timeMs, nowMs);
+        const wrong = typeof measured === 'string' ? measured : timestampRejectionReason(timeMs, nowMs);
         if (typeof measured === 'string' || wrong !== undefined) {
           refused.add(wrong ?? 'no-value');
           continue;
         }
-        const series = { ...common, fields: orderedJson(toJsonAttributes(point.attributes)) };
+        const series = { ...common, fields: sortedKeysJson(toJsonAttributes(point.attributes)) };
         budget.addChars(series.fields.length);
         records.push({ series, timeMs, startMs: nanosecondsToMs(point.startTimeUnixNano), ...measured });
       }
@@ -75,7 +75,7 @@ function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: 
   }
 }
 
-type Measured = Pick<PointRecord, 'value' | 'count' | 'buckets'>;
+type Measured = Pick<MetricPointRecord, 'value' | 'count' | 'buckets'>;
 
 /** Returns a point's value, or the reason why it cannot be stored. */
 function measuredOf(

@@ -6,7 +6,7 @@ import { RawConnection } from '../../../application/service/testing/index.ts';
 import { ExportLogsServiceResponseSchema, FailureSchema } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type CollectorUnderTest, startCollector } from '../testing/collector.ts';
-import { logsRequest, nanoseconds, tracesRequest } from '../testing/messages.ts';
+import { logsRequest, msToNanoseconds, tracesRequest } from '../testing/messages.ts';
 import { requireKeyUnlessLocal } from './routes.ts';
 
 let collector: CollectorUnderTest;
@@ -22,8 +22,8 @@ const hourMs = 3_600_000;
 /** A log record in OTLP's JSON encoding, with upper-case ids and a field that the protocol does not have. */
 function example(changes: object = {}): string {
   const record = {
-    timeUnixNano: String(nanoseconds(Date.now())),
-    observedTimeUnixNano: String(nanoseconds(Date.now() + 5)),
+    timeUnixNano: String(msToNanoseconds(Date.now())),
+    observedTimeUnixNano: String(msToNanoseconds(Date.now() + 5)),
     severityNumber: 10,
     severityText: 'Notice',
     traceId: 'C0FFEE00112233445566778899AABBCC',
@@ -118,7 +118,7 @@ it('reports rejected records as a partial success, and stores the rest', async (
     errorMessage:
       "Not stored: 1 more than 10 minutes ahead of the collector's clock; 1 more than 24 hours old.",
   });
-  const at = (ms: number) => nanoseconds(now + ms);
+  const at = (ms: number) => msToNanoseconds(now + ms);
   const span = { traceId: Buffer.alloc(16, 1), spanId: Buffer.alloc(8, 1), startTimeUnixNano: at(0) };
   const spans = [
     { ...span, endTimeUnixNano: at(-1) },

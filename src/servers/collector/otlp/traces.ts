@@ -1,9 +1,9 @@
 import { type ExportTraceServiceRequest, type Span, StatusCode } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type SpanRecord, spanKinds, type TelemetrySource } from '../records.ts';
-import { type RejectionCounts, timestampRefusal } from '../refusals.ts';
+import { type RejectionCounts, timestampRejectionReason } from '../refusals.ts';
 import type { DecodedSizeBudget } from './budget.ts';
-import { boundedJson, telemetrySourceOf, toJsonAttributes, validId } from './values.ts';
+import { boundedJson, telemetrySourceOf, toJsonAttributes, validTraceOrSpanId } from './values.ts';
 
 /** The spans of a request that can be stored; the others are counted in `refused`. */
 export function readOtlpSpans(
@@ -34,12 +34,12 @@ function readSpan(
   nowMs: number,
   budget: DecodedSizeBudget,
 ) {
-  const traceId = validId(span.traceId, 16);
-  const spanId = validId(span.spanId, 8);
+  const traceId = validTraceOrSpanId(span.traceId, 16);
+  const spanId = validTraceOrSpanId(span.spanId, 8);
   if (traceId === undefined || spanId === undefined) return 'no-id';
   const startUs = microseconds(span.startTimeUnixNano);
   const startMs = Math.floor(startUs / 1_000);
-  const wrong = timestampRefusal(startMs, nowMs);
+  const wrong = timestampRejectionReason(startMs, nowMs);
   if (wrong !== undefined) return wrong;
   if (span.endTimeUnixNano < span.startTimeUnixNano) return 'backwards';
   // This is checked first, to avoid serialising up to half a million events and links.
@@ -61,7 +61,7 @@ function readSpan(
     isError: status?.code === StatusCode.ERROR,
     traceId,
     spanId,
-    parentId: validId(span.parentSpanId, 8) ?? null,
+    parentId: validTraceOrSpanId(span.parentSpanId, 8) ?? null,
     name,
     kind: span.kind in spanKinds ? span.kind : 0,
     statusText,

@@ -61,7 +61,7 @@ function charsOf(value: JsonAttribute): number {
 }
 
 /** The same text for the same fields, whatever order they came in. */
-export function orderedJson(fields: JsonAttributes): string {
+export function sortedKeysJson(fields: JsonAttributes): string {
   return boundedJson(Object.fromEntries(Object.entries(fields).toSorted(([a], [b]) => (a < b ? -1 : 1))));
 }
 
@@ -74,7 +74,7 @@ export function telemetrySourceOf(
   const fields = toJsonAttributes(resource?.attributes ?? []);
   const service = attributeTextOf(fields['service.name'] ?? 'unknown_service');
   const others = Object.entries(fields).filter(([name]) => !named.includes(name));
-  const json = orderedJson(Object.fromEntries(others));
+  const json = sortedKeysJson(Object.fromEntries(others));
   budget.addChars(json.length);
   return {
     service: service.slice(0, limits.nameCharsMax),
@@ -88,6 +88,6 @@ export function nanosecondsToMs(nanoseconds: bigint): number {
 }
 
 /** Returns undefined for an invalid id: one of the wrong length, or all zeroes. */
-export function validId<Id extends Uint8Array>(id: Id, length: number): Id | undefined {
+export function validTraceOrSpanId<Id extends Uint8Array>(id: Id, length: number): Id | undefined {
   return id.length === length && id.some((byte) => byte !== 0) ? id : undefined;
 }

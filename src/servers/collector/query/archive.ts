@@ -2,12 +2,12 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlit
 import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { TelemetrySource } from '../records.ts';
-import { listSliceStarts, slicePathOf } from '../store/folder.ts';
-import { idEpochOf, recordIdLayout } from '../store/record-id.ts';
+import { listTelemetryFileStartTimes, telemetryFilePathOf } from '../store/folder.ts';
+import { recordIdEpochMs, recordIdLayout } from '../store/record-id.ts';
 import { schemaVersion } from '../store/schema.ts';
 import { sqliteFailure } from '../store/sqlite-failure.ts';
-import { isSelected } from './log-filter.ts';
-import type { SourceSelection } from './query-string.ts';
+import { matchesListFilter } from './log-filter.ts';
+import type { TelemetrySourceFilter } from './query-string.ts';
 
 export type SqliteRow = Readonly<Record<string, string | number | Uint8Array | null>>;
 
@@ -25,7 +25,7 @@ export class TelemetryArchive {
 
   /** Closes the telemetry files that have been removed, which frees their disk space. */
   refresh(): readonly number[] {
-    const starts = listSliceStarts(this.#folder);
+    const starts = listTelemetryFileStartTimes(this.#folder);
     for (const [startMs, slice] of this.#slices) {
       if (starts.includes(startMs)) continue;
       slice.close();
@@ -47,7 +47,7 @@ export class TelemetryArchive {
         const failure = sqliteFailure(error);
         if (failure === undefined) throw error;
         // A transient failure may be over by the next query. A file that was removed during the read is gone.
-        if (failure !== 'damaged' || !listSliceStarts(this.#folder).includes(startMs)) continue;
+        if (failure !== 'damaged' || !listTelemetryFileStartTimes(this.#folder).includes(startMs)) continue;
         this.#damaged.add(startMs);
         this.#onDamaged(startMs, describeError(error));
       }
@@ -70,7 +70,7 @@ export class TelemetryFileReader {
 
   /** Returns undefined if the telemetry file is still being created, or has another schema version. */
   static open(folder: string, startMs: number): TelemetryFileReader | undefined {
-    const slice = new TelemetryFileReader(slicePathOf(folder, startMs), startMs);
+    const slice = new TelemetryFileReader(telemetryFilePathOf(folder, startMs), startMs);
     const [version] = slice.all('PRAGMA user_version');
     if (version?.user_version === schemaVersion) return slice;
     slice.close();
@@ -79,7 +79,7 @@ export class TelemetryFileReader {
 
   private constructor(file: string, startMs: number) {
     this.startMs = startMs;
-    this.epochMs = idEpochOf(startMs);
+    this.epochMs = recordIdEpochMs(startMs);
     this.#database = new DatabaseSync(file, { readOnly: true, timeout: limits.busyMs });
   }
 
@@ -106,12 +106,13 @@ export class TelemetryFileReader {
   }
 
   /** Returns the ids of the matching sources, or undefined if all match. */
-  sourcesOf({ services, instances }: SourceSelection): readonly number[] | undefined {
+  sourcesOf({ services, instances }: TelemetrySourceFilter): readonly number[] | undefined {
     if (services.length + instances.length === 0) return undefined;
     this.#readSources();
     return [...this.#sources]
       .filter(
-        ([, source]) => isSelected(services, source.service) && isSelected(instances, source.instance),
+        ([, source]) =>
+          matchesListFilter(services, source.service) && matchesListFilter(instances, source.instance),
       )
       .map(([id]) => id);
   }

@@ -1,4 +1,4 @@
-import { type Distribution, DistributionSum } from '../core/distribution.ts';
+import { type Distribution, HistogramAccumulator } from '../core/distribution.ts';
 import type { CounterIncrease, SeriesReading } from '../core/growth.ts';
 import type { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
@@ -17,7 +17,7 @@ export interface SeriesGroupResult {
 export class SeriesGroup {
   readonly #values: readonly string[];
   readonly #steps: ChartTimeSteps;
-  readonly #mixtures: (DistributionSum | undefined)[] = [];
+  readonly #mixtures: (HistogramAccumulator | undefined)[] = [];
   /** The last value of each series in each step. */
   readonly #last: number[][] = [];
   #firstMs = Number.POSITIVE_INFINITY;
@@ -39,7 +39,7 @@ export class SeriesGroup {
     for (const { fromMs, toMs, value } of growth) {
       this.#firstMs = Math.min(this.#firstMs, fromMs);
       this.#steps.spread(fromMs, toMs, (step, share) => {
-        const mixture = this.#mixtures[step] ?? new DistributionSum();
+        const mixture = this.#mixtures[step] ?? new HistogramAccumulator();
         this.#mixtures[step] = mixture;
         mixture.add(value, share);
       });
@@ -79,7 +79,7 @@ export class SeriesGroup {
       isKnown(step) ? (this.#mixtures[step]?.count ?? 0) * perSecond : undefined,
     );
     if (kind === 'counter') return { by: named, measures: { rate } };
-    const measured = (measure: (mixture: DistributionSum) => number | undefined) =>
+    const measured = (measure: (mixture: HistogramAccumulator) => number | undefined) =>
       this.#each((step) => {
         const mixture = isKnown(step) ? this.#mixtures[step] : undefined;
         return mixture === undefined || mixture.count === 0 ? undefined : measure(mixture);

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { type LogLevelName, logLevels } from '../records.ts';
 import { lowestRecordId, recordIdLayout } from '../store/record-id.ts';
 import type { TelemetryArchive, TelemetryFileReader } from './archive.ts';
-import { indexedTerms, isSelected, type LogFilter } from './log-filter.ts';
+import { indexedTerms, type LogFilter, matchesListFilter } from './log-filter.ts';
 import type { TimeRange } from './query-string.ts';
 import { fullTextQueryOf } from './words.ts';
 
@@ -45,9 +45,9 @@ export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRang
     step: number,
     count: number,
   ): void => {
-    const inLevel = isSelected<string>(query.levels, level);
-    const inService = isSelected(query.services, service);
-    const inInstance = isSelected(query.instances, instance);
+    const inLevel = matchesListFilter<string>(query.levels, level);
+    const inService = matchesListFilter(query.services, service);
+    const inInstance = matchesListFilter(query.instances, instance);
     if (inService && inInstance) increase(facets.levels, level, count);
     if (inLevel && inInstance) increase(facets.services, service, count);
     if (inLevel && inService) increase(facets.instances, instance, count);

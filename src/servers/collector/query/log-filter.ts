@@ -1,10 +1,10 @@
 import { attributeSearchTerm } from '../otlp/fields.ts';
 import { type LogLevelName, type LogRecord, logLevels } from '../records.ts';
-import type { SourceSelection } from './query-string.ts';
+import type { TelemetrySourceFilter } from './query-string.ts';
 import { matchesSearchTerms, parseSearchTerms, type SearchTerm } from './words.ts';
 
 /** Selects log records. An empty list or text matches all. */
-export interface LogFilter extends SourceSelection {
+export interface LogFilter extends TelemetrySourceFilter {
   /** The full-text search, in the syntax of words.ts. */
   readonly text: string;
   /** The trace id, as 32 hex digits. */
@@ -13,7 +13,7 @@ export interface LogFilter extends SourceSelection {
 }
 
 /** Whether a list contains the value. An empty list matches all. */
-export function isSelected<T>(list: readonly T[], value: T): boolean {
+export function matchesListFilter<T>(list: readonly T[], value: T): boolean {
   return list.length === 0 || list.includes(value);
 }
 
@@ -35,8 +35,8 @@ export type LogPredicate = (record: LogRecord) => boolean;
 export function logPredicateOf(filter: LogFilter): LogPredicate {
   const terms = indexedTerms(filter);
   return ({ source, level, body, words }) =>
-    isSelected(filter.levels, logLevels[level] as LogLevelName) &&
-    isSelected(filter.services, source.service) &&
-    isSelected(filter.instances, source.instance) &&
+    matchesListFilter(filter.levels, logLevels[level] as LogLevelName) &&
+    matchesListFilter(filter.services, source.service) &&
+    matchesListFilter(filter.instances, source.instance) &&
     matchesSearchTerms(terms, [body, words]);
 }

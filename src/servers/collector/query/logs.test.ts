@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { logLevels } from '../records.ts';
-import { logsRequest, shopResource, type TestLogLine } from '../testing/messages.ts';
+import { logsRequest, type TestLogLine, testResourceAttributes } from '../testing/messages.ts';
 import { logQuery, StoreUnderTest } from '../testing/store.ts';
 import { countLogs } from './log-counts.ts';
 import { logPredicateOf } from './log-filter.ts';
@@ -117,7 +117,7 @@ it('pages through each matching record once, in order, and agrees with the count
             for (const [index, { ms, word, severity, service }] of batch.entries()) {
               const timeMs = nowMs + ms;
               const body = `${word} #${hour}.${index}`;
-              const who = { ...shopResource, 'service.name': service };
+              const who = { ...testResourceAttributes, 'service.name': service };
               // Batches that arrive hours apart go into different files.
               own.take(
                 'logs',

@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
 import type { JsonAttributes } from '../otlp/values.ts';
 import { type LogLevelName, logLevels } from '../records.ts';
-import { idEpochOf, lowestRecordId, timeOfRecordId } from '../store/record-id.ts';
+import { lowestRecordId, recordIdEpochMs, timeOfRecordId } from '../store/record-id.ts';
 import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { indexedTerms, type LogFilter } from './log-filter.ts';
-import { type OriginCondition, originCondition } from './origins.ts';
+import { type SourceLevelSqlFilter, sourceLevelSqlFilter } from './origins.ts';
 import type { TimeRange } from './query-string.ts';
 import { fullTextQueryOf } from './words.ts';
 
@@ -23,7 +23,7 @@ export interface PageCursor {
 }
 
 /** A log record in a query result. */
-export interface FoundLog {
+export interface LogSearchHit {
   readonly timeMs: number;
   readonly level: LogLevelName;
   readonly service: string;
@@ -35,7 +35,7 @@ export interface FoundLog {
 }
 
 export interface LogPage {
-  readonly records: readonly FoundLog[];
+  readonly records: readonly LogSearchHit[];
   /** Undefined when there are no more. */
   readonly next: PageCursor | undefined;
 }
@@ -44,7 +44,7 @@ interface Found {
   readonly position: PageCursor;
   /** The size of the record's body and fields. */
   readonly chars: number;
-  readonly record: FoundLog;
+  readonly record: LogSearchHit;
 }
 
 /** Returns the latest records that match a filter. */
@@ -80,7 +80,7 @@ function searchSlice(
   const { epochMs, startMs } = slice;
   const low = lowestRecordId(Math.max(query.fromMs, last?.record.timeMs ?? 0), epochMs);
   const high = Math.min(lowestRecordId(query.toMs, epochMs), endBefore(query.after, slice));
-  const condition = originCondition(slice, query, query.levels);
+  const condition = sourceLevelSqlFilter(slice, query, query.levels);
   if (low >= high || condition === undefined) return [];
   const match = fullTextQueryOf(indexedTerms(query));
   const rows =
@@ -109,14 +109,14 @@ function searchSlice(
 function endBefore(after: PageCursor | undefined, { startMs, epochMs }: TelemetryFileReader): number {
   if (after === undefined) return Number.MAX_SAFE_INTEGER;
   if (after.sliceMs === startMs) return after.id;
-  const timeMs = timeOfRecordId(after.id, idEpochOf(after.sliceMs));
+  const timeMs = timeOfRecordId(after.id, recordIdEpochMs(after.sliceMs));
   return lowestRecordId(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
 }
 
 /** Scans without search terms. It reads only the steps that have a matching source. */
 function* scan(
   slice: TelemetryFileReader,
-  condition: OriginCondition,
+  condition: SourceLevelSqlFilter,
   [low, high]: readonly [number, number],
   limit: number,
 ): Generator<SqliteRow> {
@@ -144,7 +144,7 @@ function* scan(
   }
 }
 
-export function logFromRow(row: SqliteRow, slice: TelemetryFileReader): FoundLog {
+export function logFromRow(row: SqliteRow, slice: TelemetryFileReader): LogSearchHit {
   const { service, instance, mark } = slice.originOf(Number(row.id));
   return {
     timeMs: timeOfRecordId(Number(row.id), slice.epochMs),

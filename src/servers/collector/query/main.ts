@@ -2,13 +2,13 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../../foundation/std/index.ts';
 import { serializeError, type ThreadReply, type ThreadRequest } from '../thread.ts';
 import { TelemetryArchive } from './archive.ts';
-import { type QueryRequest, queryHandlers, type UnreadableSliceNotice } from './thread.ts';
+import { type QueryRequest, queryHandlers, type UnreadableTelemetryFileNotice } from './thread.ts';
 
 /** The reader thread, which keeps a long search from blocking ingestion and live tails. */
 const channel = must(parentPort, 'a channel to the main thread');
 const { folder } = workerData as { readonly folder: string };
 const archive = new TelemetryArchive(folder, (startMs, error) => {
-  const notice: UnreadableSliceNotice = { startMs, error };
+  const notice: UnreadableTelemetryFileNotice = { startMs, error };
   channel.postMessage({ notice });
 });
 

@@ -1,22 +1,22 @@
 import { type LogLevelName, logLevels } from '../records.ts';
 import { recordIdLayout } from '../store/record-id.ts';
 import type { TelemetryFileReader } from './archive.ts';
-import type { SourceSelection } from './query-string.ts';
+import type { TelemetrySourceFilter } from './query-string.ts';
 
 /**
  * A WHERE suffix for a column of record ids, or of origins (the low bits of an id, which hold its source and
  * level). It is empty if all sources match.
  */
-export type OriginCondition = (column: string) => string;
+export type SourceLevelSqlFilter = (column: string) => string;
 
 /**
  * Filters by source and level, using ids alone. Returns undefined if no source in the telemetry file matches.
  */
-export function originCondition(
+export function sourceLevelSqlFilter(
   slice: TelemetryFileReader,
-  filter: SourceSelection,
+  filter: TelemetrySourceFilter,
   wanted: readonly LogLevelName[] = [],
-): OriginCondition | undefined {
+): SourceLevelSqlFilter | undefined {
   const sources = slice.sourcesOf(filter);
   if (sources?.length === 0) return undefined;
   const { marks, perPlace } = recordIdLayout;

@@ -2,7 +2,7 @@ import { didYouMean, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /** Selects records by their source and attributes. An empty list matches all. */
-export interface SourceSelection {
+export interface TelemetrySourceFilter {
   readonly services: readonly string[];
   readonly instances: readonly string[];
   readonly fields: readonly (readonly [name: string, value: string])[];
@@ -74,7 +74,7 @@ export class QueryString {
   }
 
   /** The parameters `service`, `instance` and `field`, which has the form `name=value`. */
-  get selection(): SourceSelection {
+  get selection(): TelemetrySourceFilter {
     const fields = this.each('field').map((text): [string, string] => {
       const at = text.indexOf('=');
       if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
@@ -110,7 +110,7 @@ const defaultRangeMs = 15 * 60_000;
 const rangeMsMax = 400 * 86_400_000;
 
 /** Returns the step of a chart. Throws if there would be too many steps. */
-export function chartStepOf(query: QueryString): number {
+export function chartTimeStepMsOf(query: QueryString): number {
   const { fromMs, toMs } = query.range;
   const fallback = Math.max(5_000, Math.ceil((toMs - fromMs) / 180 / 5_000) * 5_000);
   const stepMs = Math.round(query.number('stepMs', 1_000, 86_400_000, fallback));

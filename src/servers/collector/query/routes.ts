@@ -7,7 +7,7 @@ import { logLevels } from '../records.ts';
 import type { LiveTailStreams } from '../tail/streams.ts';
 import { type LogFilter, logPredicateOf } from './log-filter.ts';
 import type { PageCursor, PageQuery } from './logs.ts';
-import { chartStepOf, invalidQueryError, QueryString } from './query-string.ts';
+import { chartTimeStepMsOf, invalidQueryError, QueryString } from './query-string.ts';
 import { aggregations, type SeriesQuery } from './series-query.ts';
 import type { QueryHandlers, QueryName, QueryThread } from './thread.ts';
 import type { TraceQuery } from './traces.ts';
@@ -108,7 +108,7 @@ function seriesQueryOf(query: QueryString, name: string): SeriesQuery {
   return {
     name,
     ...query.range,
-    stepMs: chartStepOf(query),
+    stepMs: chartTimeStepMsOf(query),
     ...query.selection,
     by: query.list('by'),
     quantiles: quantilesIn(query.list('quantile')),

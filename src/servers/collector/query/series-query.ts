@@ -1,6 +1,6 @@
-import type { SourceSelection, TimeRange } from './query-string.ts';
+import type { TelemetrySourceFilter, TimeRange } from './query-string.ts';
 
-export interface SeriesQuery extends SourceSelection, TimeRange {
+export interface SeriesQuery extends TelemetrySourceFilter, TimeRange {
   readonly name: string;
   readonly stepMs: number;
   /** `service`, `instance`, or an attribute of the points or of their resource. */

@@ -3,10 +3,10 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { AggregationTemporality, type MetricSchema } from '../gen/otlp_pb.js';
 import {
   metricsRequest,
-  nanoseconds,
+  msToNanoseconds,
   otlpAttributes,
-  shopResource,
   type TestAttributes,
+  testResourceAttributes,
 } from '../testing/messages.ts';
 import { StoreUnderTest } from '../testing/store.ts';
 import { findSeries, type SeriesResult } from './series.ts';
@@ -24,7 +24,7 @@ beforeEach(() => {
 afterEach(() => store.remove());
 
 /** Returns the OTLP timestamp that is this many seconds after `nowMs`. */
-const at = (seconds: number): bigint => nanoseconds(nowMs + seconds * 1_000);
+const at = (seconds: number): bigint => msToNanoseconds(nowMs + seconds * 1_000);
 
 function counter(
   seconds: number,
@@ -78,7 +78,7 @@ it('computes the rate of a counter across a process restart', () => {
 
 it('shows a step once all live series have reported it, and ignores ended series', () => {
   const from = (instance: string, ...seconds: readonly number[]): void => {
-    const who = { ...shopResource, 'service.instance.id': instance };
+    const who = { ...testResourceAttributes, 'service.instance.id': instance };
     const points = seconds.map((second) => counter(second, second * 10));
     store.take('metrics', metricsRequest(points, who), nowMs);
   };
@@ -111,7 +111,7 @@ it('computes per-second rates from delta points', () => {
 
 it('groups and filters series by attribute across files', () => {
   const route = (name: string) => ({ fields: { 'http.route': name } });
-  const second = { ...shopResource, 'service.instance.id': 'shop-2' };
+  const second = { ...testResourceAttributes, 'service.instance.id': 'shop-2' };
   for (const [hour, seconds] of [10, 20, 30].entries()) {
     const laterMs = nowMs + hour * 3_600_000;
     const some = [counter(seconds, seconds * 10, route('/a')), counter(seconds, seconds * 20, route('/b'))];
@@ -187,7 +187,7 @@ it('a gauge holds its value until the next one is overdue', () => {
   take(gauge(1, 5), gauge(11, 7));
   store.take(
     'metrics',
-    metricsRequest([gauge(1, 1), gauge(11, 1)], { ...shopResource, 'service.instance.id': 'b' }),
+    metricsRequest([gauge(1, 1), gauge(11, 1)], { ...testResourceAttributes, 'service.instance.id': 'b' }),
     nowMs,
   );
   const value = (combine: SeriesQuery['combine']) =>

@@ -30,9 +30,9 @@ export interface QueryRequest {
 }
 
 /** Reports that a telemetry file cannot be read. */
-export interface UnreadableSliceNotice {
+export interface UnreadableTelemetryFileNotice {
   readonly startMs: number;
   readonly error: string;
 }
 
-export type QueryThread = WorkerThreadClient<QueryRequest, UnreadableSliceNotice>;
+export type QueryThread = WorkerThreadClient<QueryRequest, UnreadableTelemetryFileNotice>;

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { nanoseconds, tracesRequest } from '../testing/messages.ts';
+import { msToNanoseconds, tracesRequest } from '../testing/messages.ts';
 import { StoreUnderTest } from '../testing/store.ts';
 import { findTrace, findTraces } from './traces.ts';
 
@@ -19,8 +19,8 @@ it('truncates a trace at the size limit, but counts all of its spans', () => {
   const span = (id: number) => ({
     traceId,
     spanId: Buffer.from([1, 1, 1, 1, 1, 1, 1, id]),
-    startTimeUnixNano: nanoseconds(nowMs + id),
-    endTimeUnixNano: nanoseconds(nowMs + id),
+    startTimeUnixNano: msToNanoseconds(nowMs + id),
+    endTimeUnixNano: msToNanoseconds(nowMs + id),
     attributes: [{ key: 'large', value }],
   });
   const count = 150;
@@ -36,8 +36,8 @@ it('orders traces by start time, latest first, regardless of later spans', () =>
   const span = (trace: number, id: number, afterMs: number) => ({
     traceId: Buffer.alloc(16, trace),
     spanId: Buffer.alloc(8, id),
-    startTimeUnixNano: nanoseconds(nowMs + afterMs),
-    endTimeUnixNano: nanoseconds(nowMs + afterMs),
+    startTimeUnixNano: msToNanoseconds(nowMs + afterMs),
+    endTimeUnixNano: msToNanoseconds(nowMs + afterMs),
   });
   store.take('traces', tracesRequest([span(1, 1, 0), span(2, 2, 100), span(1, 3, 500)]), nowMs);
   expect(findTraces(store.archive, all).traces.map(({ startMs }) => startMs - nowMs)).toEqual([100, 0]);
@@ -47,8 +47,8 @@ it('pages through traces of the same millisecond across slices', () => {
   const span = (trace: number) => ({
     traceId: Buffer.alloc(16, trace),
     spanId: Buffer.alloc(8, 1),
-    startTimeUnixNano: nanoseconds(nowMs),
-    endTimeUnixNano: nanoseconds(nowMs),
+    startTimeUnixNano: msToNanoseconds(nowMs),
+    endTimeUnixNano: msToNanoseconds(nowMs),
   });
   store.take('traces', tracesRequest([1, 2, 3].map(span)), nowMs);
   store.take('traces', tracesRequest([4, 5, 6].map(span)), nowMs + 2 * 3_600_000);

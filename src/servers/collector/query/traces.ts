@@ -4,10 +4,10 @@ import { spanKinds } from '../records.ts';
 import { lowestRecordId, recordIdLayout } from '../store/record-id.ts';
 import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { idToHex, type PageCursor, type PageQuery } from './logs.ts';
-import { originCondition } from './origins.ts';
-import type { SourceSelection } from './query-string.ts';
+import { sourceLevelSqlFilter } from './origins.ts';
+import type { TelemetrySourceFilter } from './query-string.ts';
 
-export interface TraceQuery extends SourceSelection, PageQuery {
+export interface TraceQuery extends TelemetrySourceFilter, PageQuery {
   /** A case-insensitive substring of a span's name. */
   readonly name: string;
   readonly durationMinMs: number;
@@ -40,7 +40,7 @@ export interface TraceSummary {
   readonly services: readonly string[];
 }
 
-export interface FoundSpan {
+export interface SpanSearchHit {
   readonly spanId: string;
   readonly parentId?: string | undefined;
   readonly service: string;
@@ -87,7 +87,7 @@ export function findTraces(archive: TelemetryArchive, query: TraceQuery): TraceP
 }
 
 /** Returns a trace's spans by start time, without duplicates. `traceId` has 32 hex digits. */
-export function findTrace(archive: TelemetryArchive, traceId: string): FoundSpan[] {
+export function findTrace(archive: TelemetryArchive, traceId: string): SpanSearchHit[] {
   return spansOf(archive, Buffer.from(traceId, 'hex'), '*');
 }
 
@@ -98,7 +98,7 @@ function tracesIn(
   const { after } = query;
   if (after !== undefined && slice.startMs > after.sliceMs) return [];
   const end = after?.sliceMs === slice.startMs ? after.id + 1 : Number.MAX_SAFE_INTEGER;
-  const condition = originCondition(slice, query);
+  const condition = sourceLevelSqlFilter(slice, query);
   if (condition === undefined) return [];
   const failed = query.onlyErrors || query.onlyFailed ? ` AND ${isError}` : '';
   const conditions = [...(query.onlyServed ? [served] : []), ...(query.onlyFailed ? [failedAsAWhole] : [])];
@@ -148,12 +148,12 @@ function spansOf(
   archive: TelemetryArchive,
   traceId: Uint8Array,
   columns: '*' | typeof outline,
-): FoundSpan[] {
-  const spans = new Map<string, FoundSpan>();
+): SpanSearchHit[] {
+  const spans = new Map<string, SpanSearchHit>();
   const sql = `SELECT ${columns} FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax}`;
   let chars = 0;
-  const spansIn = (slice: TelemetryFileReader): FoundSpan[] => {
-    const found: FoundSpan[] = [];
+  const spansIn = (slice: TelemetryFileReader): SpanSearchHit[] => {
+    const found: SpanSearchHit[] = [];
     for (const row of slice.each(sql, traceId)) {
       for (const text of [row.name, row.status, row.fields, row.events]) chars += String(text).length;
       if (chars > limits.traceCharsMax) break;
@@ -167,7 +167,7 @@ function spansOf(
   return [...spans.values()].toSorted((a, b) => a.startMs - b.startMs);
 }
 
-function spanOf(row: SqliteRow, slice: TelemetryFileReader): FoundSpan {
+function spanOf(row: SqliteRow, slice: TelemetryFileReader): SpanSearchHit {
   const { service, instance, mark } = slice.originOf(Number(row.id));
   return {
     spanId: idToHex(row.span) ?? '',
@@ -185,7 +185,7 @@ function spanOf(row: SqliteRow, slice: TelemetryFileReader): FoundSpan {
   };
 }
 
-function summaryOf(traceId: string, spans: readonly FoundSpan[]): TraceSummary {
+function summaryOf(traceId: string, spans: readonly SpanSearchHit[]): TraceSummary {
   const root = spans.find(({ parentId }) => parentId === undefined) ?? spans[0];
   const startMs = Math.min(...spans.map((span) => span.startMs));
   const endMs = Math.max(...spans.map((span) => span.startMs + span.durationMs));

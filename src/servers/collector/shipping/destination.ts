@@ -10,9 +10,9 @@ export type ShippingOutcome =
   | { readonly kind: 'delayed' | 'rejected'; readonly why: string };
 
 /** Returns an outcome for each document, or rejects if the request as a whole failed. */
-export type SendDocuments = (documents: readonly LogDocument[]) => Promise<readonly ShippingOutcome[]>;
+export type LogDocumentSender = (documents: readonly LogDocument[]) => Promise<readonly ShippingOutcome[]>;
 
-export interface DestinationResponse {
+export interface LogShippingResponse {
   readonly status: number;
   readonly text: string;
   readonly retryAfterMs: number | undefined;
@@ -37,7 +37,7 @@ export class ShippingDestination {
     path: string,
     body?: string,
     type = 'application/json',
-  ): Promise<DestinationResponse> {
+  ): Promise<LogShippingResponse> {
     const { url, authorization } = this.#settings;
     const response = await request(url + path, {
       method,
@@ -60,7 +60,7 @@ export class ShippingDestination {
 }
 
 /** Throws unless the reply is a success: `out_of_range` if the request was too large. */
-export function requireSuccess({ status, text, retryAfterMs }: DestinationResponse): void {
+export function requireShippingSuccess({ status, text, retryAfterMs }: LogShippingResponse): void {
   if (status >= 200 && status < 300) return;
   const hint = status === 401 || status === 403 ? ' Check the credentials.' : '';
   const message = `It responded with status ${status}: ${text.slice(0, 200)}${hint}`;
@@ -73,8 +73,8 @@ export function requireSuccess({ status, text, retryAfterMs }: DestinationRespon
 
 /** Logstash's HTTP input makes an event of each element of a JSON array, and responds once all are queued. */
 export const logstashSender =
-  (destination: ShippingDestination): SendDocuments =>
+  (destination: ShippingDestination): LogDocumentSender =>
   async (documents) => {
-    requireSuccess(await destination.request('POST', '', JSON.stringify(documents)));
+    requireShippingSuccess(await destination.request('POST', '', JSON.stringify(documents)));
     return documents.map(() => ({ kind: 'stored' }));
   };

@@ -1,4 +1,4 @@
-import type { FoundLog } from '../query/logs.ts';
+import type { LogSearchHit } from '../query/logs.ts';
 
 export type LogDocument = ReturnType<typeof ecsDocument>;
 
@@ -7,7 +7,7 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value : 
 /** A log record in the Elastic Common Schema, with the fields that `LOG_FORMAT=ecs` uses. */
 export function ecsDocument(
   id: string,
-  { timeMs, level, service, instance, body, traceId, spanId, fields }: FoundLog,
+  { timeMs, level, service, instance, body, traceId, spanId, fields }: LogSearchHit,
 ) {
   const { error = fields['exception.message'], stack = fields['exception.stacktrace'], ...others } = fields;
   const durationNs = Math.round(Number(others.latency_ms ?? others.duration_ms) * 1e6);

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import {
-  requireSuccess,
-  type SendDocuments,
+  type LogDocumentSender,
+  requireShippingSuccess,
   type ShippingDestination,
   type ShippingOutcome,
 } from './destination.ts';
@@ -16,7 +16,7 @@ interface BulkItem {
 }
 
 /** Sends to the bulk API of Elasticsearch or OpenSearch, once the template and the policy are there. */
-export function elasticsearchSender(destination: ShippingDestination, log: Logger): SendDocuments {
+export function elasticsearchSender(destination: ShippingDestination, log: Logger): LogDocumentSender {
   let isPrepared = false;
   return async (documents) => {
     if (!isPrepared) await prepare(destination, log);
@@ -26,7 +26,7 @@ export function elasticsearchSender(destination: ShippingDestination, log: Logge
     const path = '/_bulk?filter_path=items.*.status,items.*.error';
     const reply = await destination.request('POST', path, body, 'application/x-ndjson');
     isPrepared = true;
-    requireSuccess(reply);
+    requireShippingSuccess(reply);
     const { items } = JSON.parse(reply.text) as { readonly items?: readonly BulkItem[] };
     if (items?.length === documents.length) return items.map(outcomeOf);
     throw new HoldfastError('unavailable', 'The response is not that of the bulk API. Check the URL.');
@@ -59,7 +59,7 @@ async function prepare(destination: ShippingDestination, log: Logger): Promise<v
     if (reply.status === 404) reply = await destination.request('PUT', path, JSON.stringify(body));
     // 409 means that another collector created it first.
     if (reply.status < 300 || reply.status === 409) return true;
-    if (reply.status >= 500 || reply.status === 401 || reply.status === 429) requireSuccess(reply);
+    if (reply.status >= 500 || reply.status === 401 || reply.status === 429) requireShippingSuccess(reply);
     // Failing to install these is only a warning, because write-only credentials are enough for shipping.
     log.warn({
       error: `${path} was not installed (${reply.status} ${reply.text.slice(0, 200)}): install it by hand.`,
@@ -70,7 +70,7 @@ async function prepare(destination: ShippingDestination, log: Logger): Promise<v
     ['retention-policy.json', 'index-template.json'].map(shipped),
   );
   const root = await destination.request('GET', '/');
-  if (root.status !== 403) requireSuccess(root);
+  if (root.status !== 403) requireShippingSuccess(root);
   const isOpenSearch = /"distribution"\s*:\s*"opensearch"/.test(root.text);
   if (isOpenSearch)
     await install(`/_plugins/_ism/policies/${name}`, statePolicy(policy.policy.phases.delete.min_age));

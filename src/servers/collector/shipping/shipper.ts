@@ -9,8 +9,8 @@ import { limits } from '../limits.ts';
 import type { QueryThread } from '../query/thread.ts';
 import type { ShippingCursor, UnshippedLogs } from '../query/unshipped.ts';
 import {
+  type LogDocumentSender,
   logstashSender,
-  type SendDocuments,
   ShippingDestination,
   type ShippingOutcome,
 } from './destination.ts';
@@ -45,7 +45,7 @@ export class LogShipper {
   readonly #url: string;
   readonly #parts: ShipperDependencies;
   readonly #destination: ShippingDestination;
-  readonly #send: SendDocuments;
+  readonly #send: LogDocumentSender;
   readonly #running: Promise<void>;
   /** When the shipper last had shipped all stored logs; at first, its start time. */
   #caughtUpMs: number;

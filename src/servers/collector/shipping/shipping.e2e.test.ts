@@ -8,9 +8,9 @@ import { DatabaseSync } from 'node:sqlite';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ServiceProcess } from '../../../application/service/testing/index.ts';
-import { TestAuthority } from '../../../foundation/tls/testing/index.ts';
+import { TestCertificateAuthority } from '../../../foundation/tls/testing/index.ts';
 import { collectorSettings } from '../settings.ts';
-import { listSliceStarts, slicePathOf } from '../store/folder.ts';
+import { listTelemetryFileStartTimes, telemetryFilePathOf } from '../store/folder.ts';
 import { startCollector } from '../testing/collector.ts';
 import { logsRequest } from '../testing/messages.ts';
 
@@ -20,7 +20,7 @@ const lines = (...bodies) => bodies.map((body) => ({ timeMs: Date.now(), body })
 
 /** An HTTPS server with a private CA. `respond` returns the status and the body. */
 async function standIn(respond) {
-  const authority = new TestAuthority();
+  const authority = new TestCertificateAuthority();
   const server = createServer(authority.issue('elk'), async (request, response) => {
     const [status, body = {}] = respond(request, await text(request));
     response.writeHead(status).end(JSON.stringify(body));
@@ -130,7 +130,7 @@ it('ships each line to Logstash under one id, despite old files, resends and SIG
   await send(await plain.start(), logsRequest(lines('old')), 'a');
   await plain.stop();
   // The previous release had neither table.
-  const slice = new DatabaseSync(slicePathOf(folder, listSliceStarts(folder)[0]));
+  const slice = new DatabaseSync(telemetryFilePathOf(folder, listTelemetryFileStartTimes(folder)[0]));
   slice.exec('DROP TABLE log_order; DROP TABLE log_requests');
   slice.close();
   await collector.start();

@@ -9,19 +9,19 @@ export function makeFolder(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
 }
 
-export function slicePathOf(folder: string, startMs: number): string {
+export function telemetryFilePathOf(folder: string, startMs: number): string {
   return path.join(folder, `${startMs}.sqlite`);
 }
 
 /** Returns the start times of the telemetry files, the oldest first. */
-export function listSliceStarts(folder: string): number[] {
+export function listTelemetryFileStartTimes(folder: string): number[] {
   const names = readdirSync(folder).filter((name) => slicePattern.test(name));
   return names.map((name) => Number.parseInt(name, 10)).toSorted((a, b) => a - b);
 }
 
 /** Returns a telemetry file's size on disk, including its write-ahead log. */
-export function sliceBytesOf(folder: string, startMs: number): number {
-  const file = slicePathOf(folder, startMs);
+export function telemetryFileSizeBytes(folder: string, startMs: number): number {
+  const file = telemetryFilePathOf(folder, startMs);
   let bytes = 0;
   for (const each of [file, `${file}-wal`, `${file}-shm`]) {
     bytes += statSync(each, { throwIfNoEntry: false })?.size ?? 0;
@@ -39,8 +39,8 @@ export function freeDiskBytes(folder: string): number {
  * Frees a telemetry file's disk space at once, even while it is being read. Windows cannot remove open files,
  * so any that remain are found at the next start.
  */
-export function removeSlice(folder: string, startMs: number): void {
-  const file = slicePathOf(folder, startMs);
+export function removeTelemetryFile(folder: string, startMs: number): void {
+  const file = telemetryFilePathOf(folder, startMs);
   // The WAL index is not truncated, because readers have it memory-mapped.
   for (const each of [`${file}-wal`, file]) {
     if (existsSync(each)) truncateSync(each);

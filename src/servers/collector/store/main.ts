@@ -7,7 +7,7 @@ import { type LogPredicate, logPredicateOf } from '../query/log-filter.ts';
 import { countRecords, type TelemetryBatch } from '../records.ts';
 import type { RejectionCounts } from '../refusals.ts';
 import { serializeError, type ThreadReply, type ThreadRequest } from '../thread.ts';
-import { tailBatchOf } from './tails.ts';
+import { liveTailBatchOf } from './tails.ts';
 import type {
   TelemetryStoreNotice,
   TelemetryStoreOptions,
@@ -85,7 +85,7 @@ function store(taken: readonly Taken[], nowMs: number): void {
   }
   const logs = batches.flatMap((batch) => batch.logs);
   for (const [tail, isMatch] of tails) {
-    const batch = tailBatchOf(logs, isMatch);
+    const batch = liveTailBatchOf(logs, isMatch);
     if (batch.records.length > 0) notify({ type: 'tail', tail, ...batch });
   }
 }

@@ -21,7 +21,7 @@ const placesPerMs = recordIdLayout.perMs / recordIdLayout.perPlace;
  * Returns the time that a telemetry file's record ids count from. It allows `aheadMs` for a clock that is set
  * back.
  */
-export function idEpochOf(startMs: number): number {
+export function recordIdEpochMs(startMs: number): number {
   return startMs - limits.behindMs - limits.aheadMs;
 }
 
@@ -48,7 +48,7 @@ export class RecordIdAllocator {
     this.#latestBetween = latestBetween;
   }
 
-  /** `ms` counts from the telemetry file's epoch (`idEpochOf`), and must not decrease between calls. */
+  /** `ms` counts from the telemetry file's epoch (`recordIdEpochMs`), and must not decrease between calls. */
   next(ms: number, origin: number): number {
     if (ms > this.#ms) this.#enter(ms);
     while (this.#place === placesPerMs) this.#enter(this.#ms + 1);

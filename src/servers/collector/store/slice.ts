@@ -4,15 +4,15 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlit
 import { limits } from '../limits.ts';
 import type {
   LogRecord,
+  MetricPointRecord,
   MetricSeries,
-  PointRecord,
   SpanRecord,
   TelemetryBatch,
   TelemetrySource,
 } from '../records.ts';
 import { RejectionCounts, type RejectionReason } from '../refusals.ts';
-import { sliceBytesOf, slicePathOf } from './folder.ts';
-import { idEpochOf, RecordIdAllocator, recordIdLayout } from './record-id.ts';
+import { telemetryFilePathOf, telemetryFileSizeBytes } from './folder.ts';
+import { RecordIdAllocator, recordIdEpochMs, recordIdLayout } from './record-id.ts';
 import { schemaAdditionsSql, schemaVersion, telemetrySchemaSql } from './schema.ts';
 
 type Statements = Readonly<Record<keyof typeof statements, StatementSync>>;
@@ -37,8 +37,8 @@ export class TelemetryFileWriter {
   constructor(folder: string, startMs: number) {
     this.startMs = startMs;
     this.#folder = folder;
-    this.#epochMs = idEpochOf(startMs);
-    const file = slicePathOf(folder, startMs);
+    this.#epochMs = recordIdEpochMs(startMs);
+    const file = telemetryFilePathOf(folder, startMs);
     closeSync(openSync(file, 'a', 0o600));
     this.#database = new DatabaseSync(file, { timeout: limits.busyMs });
     try {
@@ -53,7 +53,7 @@ export class TelemetryFileWriter {
   }
 
   get bytes(): number {
-    return sliceBytesOf(this.#folder, this.startMs);
+    return telemetryFileSizeBytes(this.#folder, this.startMs);
   }
 
   /**
@@ -157,7 +157,7 @@ export class TelemetryFileWriter {
   }
 
   #insertPoint(
-    { series, timeMs, startMs, value, count, buckets }: PointRecord,
+    { series, timeMs, startMs, value, count, buckets }: MetricPointRecord,
     refused: RejectionCounts,
   ): void {
     const source = this.#idOfSource(series.source);

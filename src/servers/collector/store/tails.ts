@@ -1,17 +1,17 @@
 import { limits } from '../limits.ts';
 import type { LogPredicate } from '../query/log-filter.ts';
-import { type FoundLog, idToHex } from '../query/logs.ts';
+import { idToHex, type LogSearchHit } from '../query/logs.ts';
 import { type LogRecord, logLevels } from '../records.ts';
 import type { LiveTailBatch } from './thread.ts';
 
 /** Returns the latest records that match a live tail's filter, in time order. */
-export function tailBatchOf(logs: readonly LogRecord[], isMatch: LogPredicate): LiveTailBatch {
+export function liveTailBatchOf(logs: readonly LogRecord[], isMatch: LogPredicate): LiveTailBatch {
   const matching = logs.filter(isMatch).toSorted((a, b) => a.timeMs - b.timeMs);
   const records = matching.slice(-limits.tailBurstMax).map(asFound);
   return { records, left: matching.length - records.length };
 }
 
-function asFound({ source, timeMs, level, body, traceId, spanId, fields }: LogRecord): FoundLog {
+function asFound({ source, timeMs, level, body, traceId, spanId, fields }: LogRecord): LogSearchHit {
   const { service, instance } = source;
   return {
     timeMs,

@@ -1,6 +1,6 @@
 import type { RawRequest } from '../otlp/decode.ts';
 import type { LogFilter } from '../query/log-filter.ts';
-import type { FoundLog } from '../query/logs.ts';
+import type { LogSearchHit } from '../query/logs.ts';
 import type { RejectionReason } from '../refusals.ts';
 import type { WorkerThreadClient } from '../thread.ts';
 import type { TelemetryWriterEvent, TelemetryWriterOptions } from './writer.ts';
@@ -31,7 +31,7 @@ export interface TelemetryStoreResult {
 
 /** New log records for a live tail. */
 export interface LiveTailBatch {
-  readonly records: readonly FoundLog[];
+  readonly records: readonly LogSearchHit[];
   /** The number of matching records that were omitted because of the limit. */
   readonly left: number;
 }

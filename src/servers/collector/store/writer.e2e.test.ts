@@ -8,9 +8,9 @@ import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
 import type { TelemetryBatch } from '../records.ts';
 import { RejectionCounts } from '../refusals.ts';
-import { logsRequest, metricsRequest, nanoseconds } from '../testing/messages.ts';
+import { logsRequest, metricsRequest, msToNanoseconds } from '../testing/messages.ts';
 import { logQuery, StoreUnderTest } from '../testing/store.ts';
-import { listSliceStarts, sliceBytesOf, slicePathOf } from './folder.ts';
+import { listTelemetryFileStartTimes, telemetryFilePathOf, telemetryFileSizeBytes } from './folder.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
 const hourMs = 3_600_000;
@@ -42,7 +42,7 @@ it('continues the current file after a restart', () => {
   store.take('logs', logsRequest([{ timeMs: nowMs, body: 'first' }]), nowMs);
   store.stop();
   store.take('logs', logsRequest([{ timeMs: nowMs, body: 'second' }]), nowMs + 1_000);
-  expect(listSliceStarts(store.folder)).toEqual([nowMs]);
+  expect(listTelemetryFileStartTimes(store.folder)).toEqual([nowMs]);
   expect(bodies()).toEqual(['second', 'first']);
 });
 
@@ -56,8 +56,8 @@ it('stays within the disk budget by dropping the oldest files', () => {
       body: `${round} ${index} ${text}`,
     }));
     store.take('logs', logsRequest(lines), nowMs + round);
-    const bytes = listSliceStarts(store.folder).reduce(
-      (sum, each) => sum + sliceBytesOf(store.folder, each),
+    const bytes = listTelemetryFileStartTimes(store.folder).reduce(
+      (sum, each) => sum + telemetryFileSizeBytes(store.folder, each),
       0,
     );
     expect(bytes).toBeLessThanOrEqual(bytesMax);
@@ -80,7 +80,7 @@ it('waits for a briefly locked file, as during crash recovery', async () => {
      parentPort.postMessage('locked');
      // The lock is released by a timer, because the querying thread blocks and cannot signal.
      setTimeout(() => database.close(), 300);`,
-    { eval: true, workerData: slicePathOf(store.folder, nowMs) },
+    { eval: true, workerData: telemetryFilePathOf(store.folder, nowMs) },
   );
   await once(holder, 'message');
   expect(bodies()).toEqual(['there']);
@@ -119,7 +119,7 @@ it('rejects an oversized metric name or resource, and truncates a service name',
   const long = 'x'.repeat(limits.recordCharsMax);
   const refusal = 'Not stored: 1 over 262144 characters.';
   const value = { case: 'asInt' as const, value: 1n };
-  const gauge = { dataPoints: [{ timeUnixNano: nanoseconds(nowMs), value }] };
+  const gauge = { dataPoints: [{ timeUnixNano: msToNanoseconds(nowMs), value }] };
   const metric = { name: long, data: { case: 'gauge', value: gauge } } as const;
   expect(store.take('metrics', metricsRequest([metric]), nowMs)).toBe(refusal);
   const line = { timeMs: nowMs, body: 'a line' };
@@ -159,5 +159,5 @@ it('rejects records beyond the source limit of a file, and stores the rest', () 
   // The full file is rotated early, so that one sender of random names cannot block new sources for an hour.
   const laterMs = nowMs + limits.crowdedSliceMs;
   expect(store.write([from(limits.sourcesMax)], laterMs)[0]?.message).toBe('');
-  expect(listSliceStarts(store.folder)).toEqual([nowMs, laterMs]);
+  expect(listTelemetryFileStartTimes(store.folder)).toEqual([nowMs, laterMs]);
 });

@@ -2,7 +2,13 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { TelemetryBatch } from '../records.ts';
 import type { RejectionCounts } from '../refusals.ts';
-import { freeDiskBytes, listSliceStarts, makeFolder, removeSlice, sliceBytesOf } from './folder.ts';
+import {
+  freeDiskBytes,
+  listTelemetryFileStartTimes,
+  makeFolder,
+  removeTelemetryFile,
+  telemetryFileSizeBytes,
+} from './folder.ts';
 import { TelemetryFileWriter } from './slice.ts';
 import { sqliteFailure } from './sqlite-failure.ts';
 
@@ -46,7 +52,8 @@ export class TelemetryWriter {
     this.#observe = observe;
     const { folder } = options;
     makeFolder(folder);
-    for (const startMs of listSliceStarts(folder)) this.#closed.set(startMs, sliceBytesOf(folder, startMs));
+    for (const startMs of listTelemetryFileStartTimes(folder))
+      this.#closed.set(startMs, telemetryFileSizeBytes(folder, startMs));
     this.#resume(nowMs);
     this.#dropOld(nowMs);
   }
@@ -83,7 +90,7 @@ export class TelemetryWriter {
     this.#slice = undefined;
     this.#isAtCardinalityLimit = false;
     slice.close();
-    this.#closed.set(slice.startMs, sliceBytesOf(this.#options.folder, slice.startMs));
+    this.#closed.set(slice.startMs, telemetryFileSizeBytes(this.#options.folder, slice.startMs));
   }
 
   /** Returns the current slice, and creates one if there is none. */
@@ -95,7 +102,7 @@ export class TelemetryWriter {
     try {
       this.#slice = new TelemetryFileWriter(folder, startMs);
     } catch (error) {
-      removeSlice(folder, startMs);
+      removeTelemetryFile(folder, startMs);
       throw error;
     }
     this.#dropOld(nowMs);
@@ -159,7 +166,7 @@ export class TelemetryWriter {
     const [startMs] = this.#closed.keys();
     if (startMs === undefined) return false;
     const endMs = this.#endOfOldest(nowMs);
-    removeSlice(this.#options.folder, startMs);
+    removeTelemetryFile(this.#options.folder, startMs);
     this.#closed.delete(startMs);
     this.#observe({ type: 'dropped', why, startMs, endMs });
     return true;

@@ -1,6 +1,6 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import type { OtlpSignal } from '../otlp/decode.ts';
-import { nanoseconds } from './messages.ts';
+import { msToNanoseconds } from './messages.ts';
 
 type Bytes = Uint8Array | string;
 
@@ -17,9 +17,11 @@ const jsonMetric = (data: string) => `{"resourceMetrics":[{"scopeMetrics":[{"met
  * Returns decompression bombs: requests that compress well and would expand far beyond the limit. A string
  * body is JSON.
  */
-export function expandingRequests(nowMs: number): readonly (readonly [string, OtlpSignal, () => Bytes])[] {
+export function decompressionBombRequests(
+  nowMs: number,
+): readonly (readonly [string, OtlpSignal, () => Bytes])[] {
   const time = (field: number) =>
-    new BinaryWriter().tag(field, WireType.Bit64).fixed64(nanoseconds(nowMs)).finish();
+    new BinaryWriter().tag(field, WireType.Bit64).fixed64(msToNanoseconds(nowMs)).finish();
   const span = (...more: readonly Bytes[]) =>
     part(2, part(1, 't'.repeat(16)), part(2, 's'.repeat(8)), time(7), time(8), ...more);
   const point = (...more: readonly Bytes[]) => part(1, time(3), time(6), ...more);
@@ -27,7 +29,7 @@ export function expandingRequests(nowMs: number): readonly (readonly [string, Ot
   const histograms = (count: number) =>
     metric('m', part(10, many(count, part(1, time(3), part(8, part(2, many(16_000, '\x01')))))));
   const positive = { bucketCounts: Array(16_000).fill(1) };
-  const counts = JSON.stringify({ timeUnixNano: String(nanoseconds(nowMs)), positive });
+  const counts = JSON.stringify({ timeUnixNano: String(msToNanoseconds(nowMs)), positive });
   const escaped = many(40_000, '\x01');
   return [
     ['a long scope', 'logs', () => scoped('x'.repeat(100_000), many(10_000, part(2)))],

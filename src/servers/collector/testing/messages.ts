@@ -22,11 +22,14 @@ export interface TestLogLine {
   readonly traceId?: string;
 }
 
-export const shopResource: TestAttributes = { 'service.name': 'shop', 'service.instance.id': 'shop-1' };
+export const testResourceAttributes: TestAttributes = {
+  'service.name': 'shop',
+  'service.instance.id': 'shop-1',
+};
 
-export function logsRequest(lines: readonly TestLogLine[], who = shopResource): Uint8Array {
+export function logsRequest(lines: readonly TestLogLine[], who = testResourceAttributes): Uint8Array {
   const logRecords = lines.map(({ timeMs, body, severity = 9, fields = {}, traceId = '' }) => ({
-    timeUnixNano: nanoseconds(timeMs),
+    timeUnixNano: msToNanoseconds(timeMs),
     severityNumber: severity,
     body: { value: { case: 'stringValue' as const, value: body } },
     attributes: otlpAttributes(fields),
@@ -38,7 +41,7 @@ export function logsRequest(lines: readonly TestLogLine[], who = shopResource): 
 
 export function tracesRequest(
   spans: readonly MessageInitShape<typeof SpanSchema>[],
-  who = shopResource,
+  who = testResourceAttributes,
 ): Uint8Array {
   const resourceSpans = [
     { resource: { attributes: otlpAttributes(who) }, scopeSpans: [{ spans: [...spans] }] },
@@ -49,7 +52,7 @@ export function tracesRequest(
 
 export function metricsRequest(
   some: readonly MessageInitShape<typeof MetricSchema>[],
-  who = shopResource,
+  who = testResourceAttributes,
 ): Uint8Array {
   const resourceMetrics = [
     { resource: { attributes: otlpAttributes(who) }, scopeMetrics: [{ metrics: [...some] }] },
@@ -68,6 +71,6 @@ function anyValue(value: string | number | boolean) {
   return { case: 'intValue' as const, value: BigInt(value) };
 }
 
-export function nanoseconds(timeMs: number): bigint {
+export function msToNanoseconds(timeMs: number): bigint {
   return BigInt(timeMs) * 1_000_000n;
 }

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { ServiceProcess } from '../../../application/service/testing/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
-import { logsRequest, nanoseconds, type TestLogLine } from './messages.ts';
+import { logsRequest, msToNanoseconds, type TestLogLine } from './messages.ts';
 
 /** The results of sending many log records, a multiple of 500, as fast as the collector accepts them. */
-export interface ScaleFigures {
+export interface CollectorLoadTestResult {
   readonly records: number;
   readonly perS: number;
   /** The collector's CPU time per record, across all threads. */
@@ -22,10 +22,10 @@ export interface ScaleFigures {
   readonly lost: number;
   /** The time from the restart to the first response. */
   readonly reopenedMs: number;
-  readonly searches: readonly SearchFigures[];
+  readonly searches: readonly LogSearchTimings[];
 }
 
-export interface SearchFigures {
+export interface LogSearchTimings {
   readonly what: string;
   readonly found: number;
   /** The latency of a query for the first 100 records. */
@@ -53,7 +53,7 @@ const searches: Readonly<Record<string, string>> = {
   'a field': 'field=user.id%3Du77',
 };
 
-export async function measureScale(records: number): Promise<ScaleFigures> {
+export async function runCollectorLoadTest(records: number): Promise<CollectorLoadTestResult> {
   const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-collector-scale-'));
   const env = { HOLDFAST_DATA: folder, TELEMETRY_DISK_MB: '16000' };
   const collector = new ServiceProcess('src/servers/collector/main.ts', { env });
@@ -66,7 +66,7 @@ export async function measureScale(records: number): Promise<ScaleFigures> {
     await collector.start();
     const { total } = (await collector.ask('GET', `/v1/logs/counts?${day}`)).body as { total: number };
     const reopenedMs = performance.now() - killedMs;
-    const measured: SearchFigures[] = [];
+    const measured: LogSearchTimings[] = [];
     for (const [what, query] of Object.entries(searches)) {
       measured.push(await search(collector, what, query));
     }
@@ -113,7 +113,7 @@ async function send(collector: ServiceProcess, records: number) {
   };
 }
 
-async function search(collector: ServiceProcess, what: string, query: string): Promise<SearchFigures> {
+async function search(collector: ServiceProcess, what: string, query: string): Promise<LogSearchTimings> {
   const time = async (target: string): Promise<readonly [ms: number, body: object]> => {
     const all: number[] = [];
     let body = {};
@@ -149,14 +149,14 @@ class Request {
     });
     this.#body = Buffer.from(logsRequest(lines, who));
     const time = Buffer.alloc(8);
-    time.writeBigUInt64LE(nanoseconds(anyTimeMs));
+    time.writeBigUInt64LE(msToNanoseconds(anyTimeMs));
     for (let at = this.#body.indexOf(time); at >= 0; at = this.#body.indexOf(time, at + 8)) {
       this.#timesAt.push(at);
     }
   }
 
   bodyOf(timeMs: number): Buffer {
-    const time = nanoseconds(timeMs);
+    const time = msToNanoseconds(timeMs);
     for (const at of this.#timesAt) this.#body.writeBigUInt64LE(time, at);
     return this.#body;
   }

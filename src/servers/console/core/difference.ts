@@ -1,16 +1,16 @@
-import type { ConsoleTables, RowsByKey, TableName, TablesDelta } from '../wire.ts';
+import type { ConsoleTableName, ConsoleTables, ConsoleTablesDelta, RowsByKey } from '../wire.ts';
 
 export const emptyConsoleTables: ConsoleTables = { instances: {}, services: {}, edges: {}, marks: {} };
-const names = Object.keys(emptyConsoleTables) as readonly TableName[];
+const names = Object.keys(emptyConsoleTables) as readonly ConsoleTableName[];
 
 /** Computes the delta between two states of the tables. */
 export function tablesDeltaBetween(
   earlier: ConsoleTables,
   later: ConsoleTables,
   atMs: number,
-): TablesDelta {
-  const set: Partial<Record<TableName, RowsByKey<unknown>>> = {};
-  const gone: Partial<Record<TableName, string[]>> = {};
+): ConsoleTablesDelta {
+  const set: Partial<Record<ConsoleTableName, RowsByKey<unknown>>> = {};
+  const gone: Partial<Record<ConsoleTableName, string[]>> = {};
   for (const name of names) {
     const before: RowsByKey<unknown> = earlier[name];
     const after: RowsByKey<unknown> = later[name];
@@ -19,13 +19,13 @@ export function tablesDeltaBetween(
     if (changed.length > 0) set[name] = Object.fromEntries(changed);
     if (lost.length > 0) gone[name] = lost;
   }
-  return { atMs, set, gone } as TablesDelta;
+  return { atMs, set, gone } as ConsoleTablesDelta;
 }
 
 /** Applies a delta. Unchanged rows keep their identity. */
-export function applyDelta(tables: ConsoleTables, { set, gone }: TablesDelta): ConsoleTables {
+export function applyDelta(tables: ConsoleTables, { set, gone }: ConsoleTablesDelta): ConsoleTables {
   const next: Record<string, RowsByKey<unknown>> = { ...tables };
-  for (const name of new Set([...Object.keys(set), ...Object.keys(gone)]) as Set<TableName>) {
+  for (const name of new Set([...Object.keys(set), ...Object.keys(gone)]) as Set<ConsoleTableName>) {
     const rows: Record<string, unknown> = { ...next[name], ...set[name] };
     for (const key of gone[name] ?? []) delete rows[key];
     next[name] = rows;
@@ -33,7 +33,7 @@ export function applyDelta(tables: ConsoleTables, { set, gone }: TablesDelta): C
   return next as unknown as ConsoleTables;
 }
 
-export function isEmptyDelta({ set, gone }: TablesDelta): boolean {
+export function isEmptyDelta({ set, gone }: ConsoleTablesDelta): boolean {
   return Object.keys(set).length === 0 && Object.keys(gone).length === 0;
 }
 

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { ConsoleTables, RecentHistory, TablesDelta } from '../wire.ts';
+import type { ConsoleTables, ConsoleTablesDelta, RecentConsoleHistory } from '../wire.ts';
 import {
   applyDelta,
   emptyConsoleTables,
@@ -17,7 +17,7 @@ export class SnapshotHistory {
   #first: { readonly atMs: number; readonly tables: ConsoleTables } | undefined;
   #last: ConsoleTables = emptyConsoleTables;
   #wholeAtMs = Number.NEGATIVE_INFINITY;
-  readonly #deltas: { readonly delta: TablesDelta; readonly bytes: number }[] = [];
+  readonly #deltas: { readonly delta: ConsoleTablesDelta; readonly bytes: number }[] = [];
   #bytes = 0;
 
   add(atMs: number, tables: ConsoleTables): void {
@@ -40,7 +40,7 @@ export class SnapshotHistory {
   }
 
   /** Returns undefined before the first poll. */
-  past(): RecentHistory | undefined {
+  past(): RecentConsoleHistory | undefined {
     return this.#first && { ...this.#first, deltas: this.#deltas.map(({ delta }) => delta) };
   }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { must } from '../../../foundation/std/index.ts';
-import { DistributionSum } from '../../collector/core/distribution.ts';
-import { activityBetween, type MetricsSnapshot, parseMetricsSnapshot } from './metrics-snapshot.ts';
+import { HistogramAccumulator } from '../../collector/core/distribution.ts';
+import { diffMetricsSnapshots, type MetricsSnapshot, parseMetricsSnapshot } from './metrics-snapshot.ts';
 
 /** The metrics text of a service with `quick` responses below 10 ms and `slow` ones above. */
 const text = (quick: number, slow: number, more = ''): string => `
@@ -48,14 +48,14 @@ it('sums counters across their series, and parses the protocol metrics', () => {
 });
 
 it('computes the activity and quantiles of the interval between two snapshots', () => {
-  const done = activityBetween(toldBy(90, 5, 1_000), toldBy(100, 5, 3_000));
+  const done = diffMetricsSnapshots(toldBy(90, 5, 1_000), toldBy(100, 5, 3_000));
   expect(done).toMatchObject({ forMs: 2_000, errors: 0, cpuS: 0, durations: { count: 10 } });
   expect(done?.calls.get('b')).toMatchObject({ errors: 0, durations: { count: 10 } });
-  const durations = new DistributionSum();
+  const durations = new HistogramAccumulator();
   if (done !== undefined) durations.add(done.durations, 1);
   expect(durations.quantile(0.99)).toBeLessThan(0.01);
 });
 
 it('returns no activity for an interval in which the process restarted', () => {
-  expect(activityBetween(toldBy(90, 5, 1_000), toldBy(3, 0, 2_000))).toBeUndefined();
+  expect(diffMetricsSnapshots(toldBy(90, 5, 1_000), toldBy(3, 0, 2_000))).toBeUndefined();
 });

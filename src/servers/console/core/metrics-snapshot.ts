@@ -30,7 +30,7 @@ export interface MetricsSnapshot extends Counters {
 }
 
 /** An instance's activity between two snapshots. */
-export type InstanceActivity = Counters & { readonly forMs: number };
+export type InstanceMetricsDelta = Counters & { readonly forMs: number };
 
 const durationNames = [
   'http_server_request_duration_seconds',
@@ -120,10 +120,10 @@ function statsBetween(earlier: RequestStats | undefined, later: RequestStats): R
 }
 
 /** Returns undefined if the counters were reset in between, since the interval is then unknown. */
-export function activityBetween(
+export function diffMetricsSnapshots(
   earlier: MetricsSnapshot,
   later: MetricsSnapshot,
-): InstanceActivity | undefined {
+): InstanceMetricsDelta | undefined {
   const served = statsBetween(earlier, later);
   if (served === undefined || later.cpuS < earlier.cpuS || later.atMs <= earlier.atMs) return undefined;
   const calls = [...later.calls].flatMap(([service, each]) => {

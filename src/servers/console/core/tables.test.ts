@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
 import type { ProcessRow } from '../../../operations/control/index.ts';
-import type { InstanceActivity } from './metrics-snapshot.ts';
+import type { InstanceMetricsDelta } from './metrics-snapshot.ts';
 import { buildConsoleTables, type MetricsScrape } from './tables.ts';
 
 const row = (instance: string, more: Partial<ProcessRow> = {}): ProcessRow => ({
@@ -51,7 +51,7 @@ const upstream = (service: string, instances: EndpointState[]): UpstreamState =>
 });
 
 /** Two seconds of activity: each service was called 40 times, took up to 50 ms, and failed four times. */
-function doneBy(services: readonly string[]): InstanceActivity {
+function doneBy(services: readonly string[]): InstanceMetricsDelta {
   const none = { durations: { count: 0, sum: 0, buckets: [] }, errors: 0 };
   const buckets = [{ lower: 0, upper: 0.05, count: 40 }];
   const calls = { durations: { count: 40, sum: 1, buckets }, errors: 4 };

@@ -1,17 +1,17 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
 import type { ProcessRow } from '../../../operations/control/index.ts';
-import { DistributionSum } from '../../collector/core/distribution.ts';
+import { HistogramAccumulator } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
 import type {
-  CallEdgeRow,
-  CallerWarning,
+  CallerHealthWarning,
   ConsoleTables,
   InstanceRow,
+  ServiceCallTrafficRow,
   ServiceRow,
   TrafficStats,
 } from '../wire.ts';
-import type { InstanceActivity, MetricsSnapshot } from './metrics-snapshot.ts';
+import type { InstanceMetricsDelta, MetricsSnapshot } from './metrics-snapshot.ts';
 import { isPlatformServer, serviceNamesOf } from './services.ts';
 
 /** The key of the row that totals all services, except the platform's own servers. */
@@ -25,7 +25,7 @@ export interface MetricsScrape {
   /** Undefined where there are no metrics. */
   readonly snapshot: MetricsSnapshot | undefined;
   /** Undefined for the first scrape. */
-  readonly done: InstanceActivity | undefined;
+  readonly done: InstanceMetricsDelta | undefined;
   readonly upstreams: readonly UpstreamState[];
 }
 
@@ -118,7 +118,7 @@ function instanceRow(
   };
 }
 
-function concernIn({ caller, atMs, endpoint }: CallerView): CallerWarning | undefined {
+function concernIn({ caller, atMs, endpoint }: CallerView): CallerHealthWarning | undefined {
   const { use, breaker, why, nextProbeInMs } = endpoint;
   if (use === 'preferred' || use === 'reserve') return undefined;
   // The time is rounded to half a second, so that the row does not change at every poll.
@@ -146,7 +146,7 @@ function edgesOf(
   processes: readonly ProcessRow[],
   scrapes: ReadonlyMap<string, MetricsScrape>,
   fresh: ReadonlyMap<string, MetricsScrape>,
-): CallEdgeRow[] {
+): ServiceCallTrafficRow[] {
   const services = new Map(processes.map(({ instance, service }) => [instance, service]));
   const sources = processes.flatMap(({ instance, service: caller }) => {
     const scrape = scrapes.get(instance);
@@ -159,7 +159,7 @@ function edgesOf(
   return [...Map.groupBy(sources, ({ caller, service }) => `${caller}>${service}`).values()].map(edgeOf);
 }
 
-function edgeOf(all: readonly CallSource[]): CallEdgeRow {
+function edgeOf(all: readonly CallSource[]): ServiceCallTrafficRow {
   const { caller, service } = must(all[0], 'a caller');
   const sources = all.filter(({ isFresh }) => isFresh);
   const upstreams = sources.map(({ upstream }) => upstream);
@@ -182,9 +182,9 @@ function edgeOf(all: readonly CallSource[]): CallEdgeRow {
 
 /** Sums the traffic of several instances. */
 function trafficOf(
-  done: readonly Pick<InstanceActivity, 'durations' | 'errors' | 'forMs'>[],
+  done: readonly Pick<InstanceMetricsDelta, 'durations' | 'errors' | 'forMs'>[],
 ): TrafficStats {
-  const durations = new DistributionSum();
+  const durations = new HistogramAccumulator();
   for (const each of done) durations.add(each.durations, 1_000 / each.forMs);
   return {
     perS: round(durations.count),
@@ -195,7 +195,7 @@ function trafficOf(
 }
 
 /** Estimates the traffic of a service without metrics from what its callers observed. */
-function trafficSeenBy(edges: readonly CallEdgeRow[]): Omit<ServiceRow, 'service' | 'shedPerS'> {
+function trafficSeenBy(edges: readonly ServiceCallTrafficRow[]): Omit<ServiceRow, 'service' | 'shedPerS'> {
   const slowest = edges.flatMap(({ p99Ms }) => p99Ms ?? []);
   return {
     perS: edges.length === 0 ? null : round(sum(edges.map(({ perS }) => perS))),

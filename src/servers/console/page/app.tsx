@@ -1,5 +1,5 @@
 import { servicesReportingMetric } from '../core/services.ts';
-import { ApisScreen, apiMetrics } from './apis/apis.tsx';
+import { ApisScreen, apiMetricPrefixes } from './apis/apis.tsx';
 import { ConfigScreen } from './config/config.tsx';
 import { DrillsScreen } from './drills/drills.tsx';
 import { isPathWithin, PageLayout } from './frame.tsx';
@@ -29,7 +29,7 @@ const screens = [
   { path: '/requests', name: 'Requests', Screen: RequestsScreen },
   { path: '/logs', name: 'Logs', Screen: LogsScreen },
   { path: '/state', name: 'State', Screen: ReplicatedStateScreen, metrics: ['store.', 'log.', 'db.'] },
-  { path: '/apis', name: 'APIs', Screen: ApisScreen, metrics: apiMetrics },
+  { path: '/apis', name: 'APIs', Screen: ApisScreen, metrics: apiMetricPrefixes },
   { path: '/jobs', name: 'Jobs', Screen: JobsScreen, metrics: ['jobs.'] },
   { path: '/transactions', name: 'Transactions', Screen: TransactionsScreen, metrics: ['transactions.'] },
   { path: '/config', name: 'Config', Screen: ConfigScreen },

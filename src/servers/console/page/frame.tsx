@@ -1,7 +1,7 @@
 import { type ReactNode, useEffect } from 'react';
 import { drillProgressOf } from './drills/progress.ts';
 import { limits } from './limits.ts';
-import { actionNotice } from './live/act.ts';
+import { lastActionNotice } from './live/act.ts';
 import { useObservable } from './live/cell.ts';
 import { useDisplayedSnapshot, useShownInstances } from './live/past.ts';
 import { type ConnectionStatus, connectionStatus, drillEvents } from './live/stream.ts';
@@ -104,10 +104,10 @@ const troubles: Partial<Record<ConnectionStatus, string>> = {
 
 /** Shows the outcome of an action beside the timeline, where its event appears at the same time. */
 function Outcome() {
-  const message = useObservable(actionNotice);
+  const message = useObservable(lastActionNotice);
   useEffect(() => {
     if (message === undefined || message.isBad) return;
-    const timer = setTimeout(() => actionNotice.set(undefined), limits.noticeMs);
+    const timer = setTimeout(() => lastActionNotice.set(undefined), limits.noticeMs);
     return () => clearTimeout(timer);
   }, [message]);
   return (
@@ -115,7 +115,7 @@ function Outcome() {
       {message !== undefined && (
         <p data-bad={message.isBad || undefined}>
           {message.text}
-          <button type="button" className="quiet" onClick={() => actionNotice.set(undefined)}>
+          <button type="button" className="quiet" onClick={() => lastActionNotice.set(undefined)}>
             Close
           </button>
         </p>

@@ -9,7 +9,7 @@ const place = observableValue(location.pathname + location.search);
 addEventListener('popstate', () => place.set(location.pathname + location.search));
 
 /** Navigates to a path. `replace` keeps typed input from adding a history entry per letter. */
-export function goTo(path: string, replace = false): void {
+export function navigateToPath(path: string, replace = false): void {
   if (path === place.get()) return;
   history[replace ? 'replaceState' : 'pushState'](null, '', path);
   place.set(path);
@@ -19,7 +19,7 @@ const pathOf = (url: string): string => url.split('?', 1)[0] ?? '/';
 const queryOf = (url: string): URLSearchParams => new URLSearchParams(url.split('?')[1]);
 
 export const usePath = (): string => pathOf(useObservable(place));
-export const useQuery = (): URLSearchParams => queryOf(useObservable(place));
+export const useUrlSearchParams = (): URLSearchParams => queryOf(useObservable(place));
 
 /** Returns the current URL with a parameter changed or removed. */
 export function withQueryParameter(name: string, value: string | undefined): string {

@@ -11,7 +11,7 @@ import {
 } from './live/past.ts';
 import { connectionStatus } from './live/stream.ts';
 import { formatAge, formatRate, formatTimeOfDay } from './parts/format.ts';
-import { useSize } from './parts/size.ts';
+import { useElementSize } from './parts/size.ts';
 import { sparklineAreaOf } from './parts/sparkline.ts';
 
 const height = 36;
@@ -24,7 +24,7 @@ const stepMs = 1_000;
 export function Timeline({ children }: { readonly children: ReactNode }) {
   const live = useObservable(liveSnapshot);
   const atMs = useObservable(displayedTimeMs);
-  const [box, { width }] = useSize<HTMLDivElement>();
+  const [box, { width }] = useElementSize<HTMLDivElement>();
   const toMs = live?.atMs ?? 0;
   const fromMs = historyStartMs(toMs, limits.pastMs);
   const points = serviceMetricsBetween('*', fromMs, toMs);

@@ -5,7 +5,7 @@ import {
   controlPaths,
   type ProcessList,
   type ProcessRow,
-  type SystemList,
+  type RunningSystemList,
 } from '../../../operations/control/index.ts';
 
 /** Simulates `up` and any number of instances in one process, with changing metrics. */
@@ -38,7 +38,7 @@ export class SyntheticTopology {
     const control = await listen((request, response) => {
       if (request.url === controlPaths.drillEvents) response.flushHeaders();
       else if (request.url === controlPaths.systems)
-        response.end(JSON.stringify({ systems: [], refusal: null } satisfies SystemList));
+        response.end(JSON.stringify({ systems: [], refusal: null } satisfies RunningSystemList));
       else response.end(JSON.stringify(list));
     });
     return new SyntheticTopology(

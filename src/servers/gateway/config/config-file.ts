@@ -24,7 +24,7 @@ export interface ConfigFileState {
   } | null;
 }
 
-export interface ConfigWatch<Config = GatewayConfig> {
+export interface ConfigWatchOptions<Config = GatewayConfig> {
   readonly clock: Clock;
   /** Called with a new, valid config. */
   readonly changed: (config: Config) => void;
@@ -42,7 +42,7 @@ export class ConfigFile {
   readonly #file: string;
   #active: Pick<ConfigFileState, 'inForce' | 'sinceMs'>;
   #refused: ConfigFileState['refused'] = null;
-  #watch: ConfigWatch | undefined;
+  #watch: ConfigWatchOptions | undefined;
   #watcher: FSWatcher | undefined;
   #timer: Timer | undefined;
   /** The last content read, valid or not, or the reason why the file could not be read. */
@@ -70,7 +70,7 @@ export class ConfigFile {
   }
 
   /** Reports changes since the file was opened, until `close`. */
-  watch(watch: ConfigWatch): void {
+  watch(watch: ConfigWatchOptions): void {
     this.#watch = watch;
     this.#watchFolder();
     this.#readIn(limits.settleMs);
@@ -113,7 +113,7 @@ export class ConfigFile {
   }
 
   /** Returns false if the file must be read again. */
-  #apply(watch: ConfigWatch, text: FileText, state: string): boolean {
+  #apply(watch: ConfigWatchOptions, text: FileText, state: string): boolean {
     const outcome = configOrProblems(this.#file, text);
     if (typeof outcome === 'string' && this.#invalidOnce !== state) {
       this.#invalidOnce = state;

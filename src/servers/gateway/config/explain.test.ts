@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { gatewayDefaults } from './environment.ts';
 import { explainRoute } from './explain.ts';
-import { gatewayRules } from './rules.ts';
+import { resolveGatewayRules } from './rules.ts';
 
-const rules = gatewayRules(
+const rules = resolveGatewayRules(
   {
     routes: [
       { prefix: '/authen', service: 'authen', rateLimit: false },
@@ -47,7 +47,7 @@ it('explains why a request matches no route', () => {
     'GET /authen//x is refused with 400: The path has two slashes in a row.',
   );
   expect(explain('/status')).toBe('GET /status is handled by the gateway itself.');
-  const only = gatewayRules(
+  const only = resolveGatewayRules(
     { routes: [{ path: '/x', service: 'a', methods: ['PUT'] }] },
     gatewayDefaults({}),
   );
@@ -59,7 +59,7 @@ it('explains why a request matches no route', () => {
 });
 
 it('explains requests for static pages as well as for routes', () => {
-  const some = gatewayRules(
+  const some = resolveGatewayRules(
     { routes: [{ prefix: '/shop/api', service: 'a' }], pages: [{ prefix: '/shop', files: '/srv/shop' }] },
     gatewayDefaults({}),
   );

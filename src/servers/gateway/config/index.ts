@@ -4,19 +4,19 @@ export { explainRoute } from './explain.ts';
 export { parseGatewayConfig } from './parse.ts';
 export {
   type AuthRules,
-  coordinatorName,
+  coordinatorServiceName,
   type GatewayRules,
-  gatewayRules,
   type PageRules,
   type RateLimitRules,
   type RouteRules,
+  resolveGatewayRules,
   type ServiceRules,
 } from './rules.ts';
 export {
   configFileVariable,
   fixedConfigSource,
   type GatewayConfigSource,
-  openGatewaySource,
+  openGatewayConfigSource,
 } from './source.ts';
 export { trustedPeerPredicate } from './trusted-peers.ts';
 export { gatewayWarnings } from './warnings.ts';

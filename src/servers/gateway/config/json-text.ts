@@ -22,7 +22,7 @@ export class JsonSyntaxError extends Error {
   }
 }
 
-export class JsonText {
+export class PositionedJsonDocument {
   readonly value: unknown;
   readonly #root: AnyNode;
 

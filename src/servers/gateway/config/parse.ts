@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type GatewayConfig, gatewayProblems, pathText } from '../../../operations/topology/index.ts';
-import { JsonSyntaxError, JsonText, type TextPosition } from './json-text.ts';
+import { JsonSyntaxError, PositionedJsonDocument, type TextPosition } from './json-text.ts';
 
 /**
  * Parses a gateway config: an object with `routes`, or just the list of routes. Throws `invalid_argument`
@@ -9,7 +9,7 @@ import { JsonSyntaxError, JsonText, type TextPosition } from './json-text.ts';
 export function parseGatewayConfig(text: string, file: string): GatewayConfig {
   const at = ({ line, column }: TextPosition): string => `${file}:${line}:${column}`;
   try {
-    const json = new JsonText(text);
+    const json = new PositionedJsonDocument(text);
     const isShort = Array.isArray(json.value);
     const config = isShort ? { routes: json.value } : json.value;
     const lines = gatewayProblems(config).map(({ path, atKey, message }) => {

@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { GatewayConfig, Route } from '../../../operations/topology/index.ts';
 import { RouteTable } from '../core/route-table.ts';
 import { gatewayDefaults } from './environment.ts';
-import { gatewayRules } from './rules.ts';
+import { resolveGatewayRules } from './rules.ts';
 
-const rulesOf = (config: GatewayConfig, variables = {}) => gatewayRules(config, gatewayDefaults(variables));
+const rulesOf = (config: GatewayConfig, variables = {}) =>
+  resolveGatewayRules(config, gatewayDefaults(variables));
 
 /** Formats the attempts and timeouts of a route under this config and environment. */
 function times(route: Partial<Route>, config: Partial<GatewayConfig> = {}, variables = {}): string {

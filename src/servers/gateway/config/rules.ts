@@ -11,14 +11,14 @@ import type {
   TokenSource,
 } from '../../../operations/topology/index.ts';
 import { contentSecurityPolicy } from '../../files/index.ts';
-import { withRouteHeaders } from '../core/cors.ts';
+import { corsWithRouteHeaders } from '../core/cors.ts';
 import type { RoutePattern } from '../core/route-table.ts';
 import type { GatewayDefaults } from './environment.ts';
 import { gatewayConfigDefaults, limits } from './limits.ts';
 import { gatewayWarnings } from './warnings.ts';
 
 /** The service that transaction routes lead to, in a thread of the gateway. */
-export const coordinatorName = 'gateway-coordinator';
+export const coordinatorServiceName = 'gateway-coordinator';
 
 /** A resolved config: every route and service with all its effective settings. */
 export interface GatewayRules {
@@ -111,7 +111,7 @@ export interface ServiceRules {
 }
 
 /** Resolves a validated config. The precedence is: the route, `given`, its service, the config's defaults. */
-export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): GatewayRules {
+export function resolveGatewayRules(written: GatewayConfig, given: GatewayDefaults): GatewayRules {
   const config = { ...written, routes: [...written.routes.map(withService), ...controlRoutes(written)] };
   const names = new Set(config.routes.map(({ service }) => service));
   const services = new Map<string, ServiceRules>();
@@ -125,7 +125,8 @@ export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): Ga
     const inFlightMax = given.inFlightMax ?? policy.inFlightMax ?? gatewayConfigDefaults.inFlightMax;
     const ejectAfterFailures = given.ejectAfterFailures ?? policy.ejectAfterFailures;
     const balance = policy.balance ?? (isHashed ? 'ring-hash' : 'round-robin');
-    if (name !== coordinatorName) upstreams[name] = { ...policy, balance, inFlightMax, ejectAfterFailures };
+    if (name !== coordinatorServiceName)
+      upstreams[name] = { ...policy, balance, inFlightMax, ejectAfterFailures };
     services.set(name, {
       label: label ?? name,
       loadAlertPerS: given.loadAlertPerS ?? (loadAlertPerS || undefined),
@@ -164,7 +165,7 @@ function withService(route: Route): ServedRoute {
   const timeoutMs =
     route.timeoutMs ?? gatewayConfigDefaults.timeoutFactor * gatewayConfigDefaults.attemptTimeoutMs;
   const terms = { timeoutMs, attemptTimeoutMs: timeoutMs, attemptsMax: 1, forwardToken: false };
-  return { ...route, ...terms, service: coordinatorName };
+  return { ...route, ...terms, service: coordinatorServiceName };
 }
 
 /** The routes that show and cancel transactions. They take their style from the first transaction route. */
@@ -218,7 +219,7 @@ function routeRules(
       route.rateLimit === undefined ? rateRules('default', sharedRate) : rateRules(name, route.rateLimit),
     bodyBytesMax: route.bodyBytesMax ?? general.bodyBytesMax ?? gatewayConfigDefaults.bodyBytesMax,
     errors: route.errors ?? general.errors ?? 'envelope',
-    cors: cors ? withRouteHeaders(cors, route) : undefined,
+    cors: cors ? corsWithRouteHeaders(cors, route) : undefined,
     rewriteLocation: route.rewriteLocation ?? general.rewriteLocation ?? true,
     rewriteCookies: route.rewriteCookies ?? general.rewriteCookies ?? true,
     forwardToken: route.forwardToken ?? general.forwardToken,

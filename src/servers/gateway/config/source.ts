@@ -1,8 +1,8 @@
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
-import { ConfigFile, type ConfigFileState, type ConfigWatch } from './config-file.ts';
-import { gatewayDefaults, gatewayTls, type Variables } from './environment.ts';
+import { ConfigFile, type ConfigFileState, type ConfigWatchOptions } from './config-file.ts';
+import { type EnvironmentVariables, gatewayDefaults, gatewayTls } from './environment.ts';
 import { parseGatewayConfig } from './parse.ts';
-import { type GatewayRules, gatewayRules } from './rules.ts';
+import { type GatewayRules, resolveGatewayRules } from './rules.ts';
 
 /** Names a file with the config, which may change while the gateway runs. */
 export const configFileVariable = 'HOLDFAST_GATEWAY_CONFIG';
@@ -16,29 +16,34 @@ export interface GatewayConfigSource {
   /** The files with which the gateway terminates TLS. */
   readonly tls?: ReturnType<typeof gatewayTls>;
   /** Watches the file, and reports new rules or why the old ones stay active. */
-  watch(watch: ConfigWatch<GatewayRules>): void;
+  watch(watch: ConfigWatchOptions<GatewayRules>): void;
   /** The state of the config file, if there is one. */
   readonly file?: ConfigFileState | undefined;
   close(): void;
 }
 
 /** Returns a source whose rules never change. */
-export function fixedConfigSource(config: GatewayConfig, variables: Variables = {}): GatewayConfigSource {
-  const rules = gatewayRules(config, gatewayDefaults(variables));
+export function fixedConfigSource(
+  config: GatewayConfig,
+  variables: EnvironmentVariables = {},
+): GatewayConfigSource {
+  const rules = resolveGatewayRules(config, gatewayDefaults(variables));
   return { rules, tls: gatewayTls(variables), watch: () => {}, close: () => {} };
 }
 
 /** Rejects with `invalid_argument` when something in the environment cannot be used. */
-export async function openGatewaySource(variables: Variables): Promise<GatewayConfigSource> {
+export async function openGatewayConfigSource(
+  variables: EnvironmentVariables,
+): Promise<GatewayConfigSource> {
   const given = gatewayDefaults(variables);
   const path = variables[configFileVariable];
   if (path) {
     const file = await ConfigFile.open(path);
     return {
-      rules: gatewayRules(file.config, given),
+      rules: resolveGatewayRules(file.config, given),
       tls: gatewayTls(variables),
       watch: (watch) =>
-        file.watch({ ...watch, changed: (config) => watch.changed(gatewayRules(config, given)) }),
+        file.watch({ ...watch, changed: (config) => watch.changed(resolveGatewayRules(config, given)) }),
       get file() {
         return file.state;
       },

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { conformanceAcceptance } from './testing/acceptance.ts';
+import { httpConformanceAcceptance } from './testing/acceptance.ts';
 import { conformanceCases } from './testing/cases/index.ts';
 import { startGateway } from './testing/gateway-subject.ts';
 import { knownDeviations } from './testing/otherwise.ts';
-import { startReaderServer } from './testing/reader-subject.ts';
+import { startParserOnlyServer } from './testing/reader-subject.ts';
 import { startEchoService } from './testing/service-subject.ts';
 
-conformanceAcceptance('reader', startReaderServer);
-conformanceAcceptance('service', startEchoService);
-conformanceAcceptance('gateway', startGateway);
+httpConformanceAcceptance('reader', startParserOnlyServer);
+httpConformanceAcceptance('service', startEchoService);
+httpConformanceAcceptance('gateway', startGateway);
 
 it('conformance cases have unique names, and every deviation names an existing case', () => {
   const names = new Set(conformanceCases.map(({ name }) => name));

@@ -6,10 +6,10 @@ import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.t
 import { describeError, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { enableTypeScript } from '../../../foundation/typescript/index.ts';
 import { coordinatorService } from './service.ts';
-import type { CoordinatorReport, CoordinatorThreadConfig } from './wire.ts';
+import type { CoordinatorStartupMessage, CoordinatorThreadConfig } from './wire.ts';
 
 const channel = must(parentPort, 'channel to the gateway');
-const report = (message: CoordinatorReport): void => channel.postMessage(message);
+const report = (message: CoordinatorStartupMessage): void => channel.postMessage(message);
 let isReported = false;
 const onStuckCount = (count: number): void => {
   if (isReported) channel.postMessage(count);

@@ -9,8 +9,8 @@ import {
 import { serveTransactionRoutes, type TransactionRoute } from '../../../application/transactions/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { coordinatorName } from '../config/index.ts';
-import { type CoordinatorThreadConfig, routingHeader, type TransactionRouting } from './wire.ts';
+import { coordinatorServiceName } from '../config/index.ts';
+import { type CoordinatorThreadConfig, type TransactionRouting, transactionRoutingHeader } from './wire.ts';
 
 /** `main.ts` imports the routes, so that in a simulation each gateway has its own copy of them. */
 type ImportModule = (url: string) => Promise<{ readonly default?: TransactionRoute }>;
@@ -23,13 +23,13 @@ export function coordinatorService(
 ): ServiceDefinition {
   const isSecret = keyCheck(secret);
   const routingOf = ({ headers }: FastifyRequest): TransactionRouting | undefined => {
-    const [given, json = ''] = String(headers[routingHeader]).split(' ');
+    const [given, json = ''] = String(headers[transactionRoutingHeader]).split(' ');
     return isSecret({ [keyHeader]: given })
       ? JSON.parse(Buffer.from(json, 'base64url').toString())
       : undefined;
   };
   return defineService({
-    name: coordinatorName,
+    name: coordinatorServiceName,
     database: { migrations: [] },
     // No drain delay is needed, because its gateway has finished all requests by then.
     limits: { drainNoticeMs: 0, drainQuietMs: 0 },

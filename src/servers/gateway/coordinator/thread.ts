@@ -4,13 +4,13 @@ import { internalPrefix, type ServiceContext } from '../../../application/servic
 import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../network/calls/index.ts';
-import { coordinatorName } from '../config/index.ts';
+import { coordinatorServiceName } from '../config/index.ts';
 import { limits } from '../limits.ts';
 import {
-  type CoordinatorReport,
+  type CoordinatorStartupMessage,
   type CoordinatorThreadConfig,
-  routingHeader,
   type TransactionRouting,
+  transactionRoutingHeader,
 } from './wire.ts';
 
 type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log' | 'meter' | 'requireKey'>;
@@ -43,8 +43,8 @@ export class CoordinatorThread {
       },
     });
     // Ejection is off, because the coordinator's 503 and 504 report transaction outcomes, not its health.
-    this.#calls.adopt({ [coordinatorName]: { eject: false } });
-    return this.#calls.upstream(coordinatorName);
+    this.#calls.adopt({ [coordinatorServiceName]: { eject: false } });
+    return this.#calls.upstream(coordinatorServiceName);
   }
 
   /** Runs the coordinator with these modules. Rejects if it cannot start, and keeps the previous one then. */
@@ -83,7 +83,12 @@ export class CoordinatorThread {
           if (this.#calls === undefined || this.#modules.length === 0) {
             throw new HoldfastError('not_found', 'No route names a transaction.');
           }
-          const response = await this.#calls.request(coordinatorName, { method, path, headers, json });
+          const response = await this.#calls.request(coordinatorServiceName, {
+            method,
+            path,
+            headers,
+            json,
+          });
           return reply.code(response.status).send(response.json());
         },
       });
@@ -92,7 +97,7 @@ export class CoordinatorThread {
 
   headerLine(routing: TransactionRouting): string {
     const encoded = Buffer.from(JSON.stringify(routing)).toString('base64url');
-    return `${routingHeader}: ${this.#secret} ${encoded}\r\n`;
+    return `${transactionRoutingHeader}: ${this.#secret} ${encoded}\r\n`;
   }
 
   async close(): Promise<void> {
@@ -106,7 +111,7 @@ export class CoordinatorThread {
     const main = new URL('./main.ts', import.meta.url);
     const worker = new Worker(main, { workerData, env: { ...env.variables } });
     worker.on('error', (error) => log.error({ status: 'coordinator failed', error }));
-    const report = await new Promise<CoordinatorReport>((resolve) => {
+    const report = await new Promise<CoordinatorStartupMessage>((resolve) => {
       worker.once('message', resolve);
       worker.once('exit', () => resolve({ error: 'Its thread ended.' }));
     });
@@ -150,7 +155,9 @@ export class CoordinatorThread {
     const previous = this.#worker;
     this.#worker = worker;
     const instances =
-      address === undefined ? [] : [{ ...instanceAt(coordinatorName, address), incarnation: address }];
+      address === undefined
+        ? []
+        : [{ ...instanceAt(coordinatorServiceName, address), incarnation: address }];
     this.#view = { status: 'known', instances };
     this.#listener?.(this.#view);
     if (previous === undefined) return;

@@ -1,7 +1,7 @@
 import type { RoutedRequest } from '../../../application/transactions/index.ts';
 
 /** The gateway sets this header to its secret, a space, and a `TransactionRouting` as base64url JSON. */
-export const routingHeader = 'x-holdfast-transaction';
+export const transactionRoutingHeader = 'x-holdfast-transaction';
 
 export interface TransactionRouting extends RoutedRequest {
   readonly errors: 'envelope' | 'detail';
@@ -14,6 +14,6 @@ export interface CoordinatorThreadConfig {
 }
 
 /** The first message of the thread. Each later one is the number of stuck transactions. */
-export type CoordinatorReport =
+export type CoordinatorStartupMessage =
   | { readonly address: string }
   | { readonly error: string; readonly mayRecover?: boolean };

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { balancingKeyOf, type RequestFields, rateLimitKeyOf } from './client.ts';
+import { balancingKeyOf, type RequestHeaderLookup, rateLimitKeyOf } from './client.ts';
 
 const client = { address: '10.0.0.1', user: '7' };
 const nobody = { address: '10.0.0.1', user: undefined };
-const fieldsOf = (fields: Record<string, string>): RequestFields => ({ valueOf: (name) => fields[name] });
+const fieldsOf = (fields: Record<string, string>): RequestHeaderLookup => ({
+  valueOf: (name) => fields[name],
+});
 const none = fieldsOf({});
 const tenant = fieldsOf({ 'x-tenant': 'a' });
 

@@ -8,7 +8,7 @@ export interface ClientIdentity {
 }
 
 /** The headers of a request, whichever protocol it came by. Names are in lower case. */
-export interface RequestFields {
+export interface RequestHeaderLookup {
   valueOf(name: string): string | undefined;
 }
 
@@ -16,7 +16,7 @@ export interface RequestFields {
 export function rateLimitKeyOf(
   by: NonNullable<RateLimit['by']>,
   { address, user }: ClientIdentity,
-  fields: RequestFields,
+  fields: RequestHeaderLookup,
 ): string {
   if (by === 'address') return address;
   const name = by === 'user' ? user : fields.valueOf(by.header.toLowerCase());
@@ -27,7 +27,7 @@ export function rateLimitKeyOf(
 export function balancingKeyOf(
   by: HashBy | undefined,
   { address, user = address }: ClientIdentity,
-  fields: RequestFields,
+  fields: RequestHeaderLookup,
   params?: Readonly<Record<string, string>>,
 ): string | undefined {
   if (by === undefined) return undefined;

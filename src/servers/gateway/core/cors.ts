@@ -7,7 +7,7 @@ export type HeaderFields = readonly (readonly [name: string, value: string])[];
 const usualHeaders = ['authorization', 'idempotency-key', 'last-event-id', 'traceparent', 'tracestate'];
 
 /** Adds the headers that the route's service reads and sends. */
-export function withRouteHeaders(
+export function corsWithRouteHeaders(
   cors: Cors,
   route: Pick<Route, 'requestHeaders' | 'responseHeaders'>,
 ): Cors {
@@ -21,7 +21,7 @@ export function withRouteHeaders(
 }
 
 /** The CORS headers for every response of the route, including errors. `origin` is the request's Origin. */
-export function corsFields(cors: Cors, origin: string | undefined): HeaderFields {
+export function corsResponseHeaders(cors: Cors, origin: string | undefined): HeaderFields {
   const { exposedHeaders = [] } = cors;
   const exposed =
     exposedHeaders.length === 0
@@ -35,7 +35,7 @@ export function corsFields(cors: Cors, origin: string | undefined): HeaderFields
  * The headers of the 204 response to a preflight (OPTIONS with `Access-Control-Request-Method`). `methods`
  * are those that the path accepts.
  */
-export function preflightFields(
+export function corsPreflightHeaders(
   cors: Cors,
   origin: string | undefined,
   methods: readonly string[],

@@ -20,7 +20,7 @@ const backslash = 0x5c;
  * Returns the index at which the path of a request target ends. The result is negative (`~end`) if the path
  * may need `normalisePath`.
  */
-export function endOfPath(target: string): number {
+export function findPathEndIndex(target: string): number {
   let isPlain = target.charCodeAt(0) === slash;
   let last = 0;
   let index = 0;
@@ -68,7 +68,7 @@ const plainOf = (escaped: string): string => String.fromCharCode(Number.parseInt
  * Returns the path as the most lenient server would read it: escaped slashes and backslashes separate
  * segments, and a semicolon starts a parameter. The path must be normalised.
  */
-export function mostLenientPath(path: string): string {
+export function normalisePathLeniently(path: string): string {
   return path
     .replace(/%2f|%5c/gi, '/')
     .replace(/(?:;|%3b)[^/]*/gi, '')

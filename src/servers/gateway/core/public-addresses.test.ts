@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { translateHeaders } from './public-addresses.ts';
+import { rewriteHeaderUrls } from './public-addresses.ts';
 
 const route = {
   prefix: '/plain',
@@ -10,7 +10,7 @@ const route = {
 };
 
 function translated(name: string, value: string, other = {}, authority = '127.0.0.1:8080'): string {
-  const lines = translateHeaders(
+  const lines = rewriteHeaderUrls(
     `${name}: ${value}\r\nx-location: /x\r\n`,
     { ...route, ...other },
     authority,

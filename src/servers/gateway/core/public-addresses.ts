@@ -2,7 +2,7 @@
  * Translates the addresses in a service's response headers into addresses at the gateway, as nginx does with
  * `proxy_redirect` and `proxy_cookie_path`. The service sees neither the route's prefix nor the public host.
  */
-export interface AddressTranslation {
+export interface ProxyRedirectRewrite {
   /** What the route took off the path: `/shop`, or the empty string. */
   readonly prefix: string;
   /** The path and query that the service was sent. */
@@ -16,9 +16,9 @@ export interface AddressTranslation {
 const addressHeaders = /^(location|content-location|refresh|set-cookie)(:[ \t]*)([^\r]*)/gim;
 
 /** `lines` are header lines with their line ends. `authority` is the instance's `host:port`. */
-export function translateHeaders(
+export function rewriteHeaderUrls(
   lines: string,
-  translation: AddressTranslation,
+  translation: ProxyRedirectRewrite,
   authority: string,
 ): string {
   return lines.replace(addressHeaders, (line, name: string, colon: string, value: string) => {
@@ -39,7 +39,7 @@ const refresh = /^([\d.]+\s*[;,]\s*(?:url\s*=\s*)?['"]?)([^'"]+)(.*)$/is;
 
 const origin = /^(?:https?:)?\/\/[^/?#]*/i;
 
-function publicUrl(reference: string, translation: AddressTranslation, authority: string): string {
+function publicUrl(reference: string, translation: ProxyRedirectRewrite, authority: string): string {
   const { prefix, path, isBare } = translation;
   const own = URL.parse(reference, `http://${authority}${path}`);
   if (own === null || !isInstance(own, authority)) return reference;
@@ -74,14 +74,14 @@ function isInstance({ protocol, hostname, port }: URL, authority: string): boole
  * A path that already begins with the prefix comes from a service that honours `x-forwarded-prefix`, unless
  * the service's own paths begin with it too, as in `/users/users/7`.
  */
-function withPrefix(target: string, { prefix, path }: AddressTranslation): string {
+function withPrefix(target: string, { prefix, path }: ProxyRedirectRewrite): string {
   return isBelow(target, prefix) && !isBelow(path, prefix) ? target : prefix + target;
 }
 
 const isBelow = (target: string, prefix: string): boolean =>
   target.startsWith(prefix) && /^([/?#]|$)/.test(target.slice(prefix.length));
 
-function publicCookie(cookie: string, translation: AddressTranslation, authority: string): string {
+function publicCookie(cookie: string, translation: ProxyRedirectRewrite, authority: string): string {
   const { prefix, isBare } = translation;
   const host = authority.replace(/^\[|\]?:\d+$/g, '').toLowerCase();
   // Remove a Domain that names the instance, because the client would reject the cookie. Without Domain, it

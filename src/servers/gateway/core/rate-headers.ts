@@ -6,11 +6,11 @@ import type { RateLimitDecision, RateLimitSettings } from './rate-limiter.ts';
  */
 
 /** `RateLimit-Policy`: the same for every response. */
-export function rateLimitPolicy(name: string, { perS, burst }: RateLimitSettings): string {
+export function rateLimitPolicyHeaderValue(name: string, { perS, burst }: RateLimitSettings): string {
   return `"${name}";q=${Math.floor(burst)};w=${Math.ceil(burst / perS)}`;
 }
 
 /** Returns the value of the `RateLimit` header. */
-export function rateLimitField(name: string, { remaining, resetS }: RateLimitDecision): string {
+export function rateLimitHeaderValue(name: string, { remaining, resetS }: RateLimitDecision): string {
   return `"${name}";r=${remaining};t=${resetS}`;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
-import { rateLimitField, rateLimitPolicy } from './rate-headers.ts';
+import { rateLimitHeaderValue, rateLimitPolicyHeaderValue } from './rate-headers.ts';
 import { RateLimiter, type RateLimitSettings } from './rate-limiter.ts';
 import { RateLimitTable } from './rate-table.ts';
 
@@ -81,8 +81,8 @@ describe('RateLimiter', () => {
 
   it('formats the RateLimit-Policy and RateLimit headers', () => {
     const rate = { perS: 200, burst: 400 };
-    expect(rateLimitPolicy('default', rate)).toBe('"default";q=400;w=2');
+    expect(rateLimitPolicyHeaderValue('default', rate)).toBe('"default";q=400;w=2');
     const decision = limiterOf(rate).take('a', 0);
-    expect(rateLimitField('default', decision)).toBe('"default";r=399;t=1');
+    expect(rateLimitHeaderValue('default', decision)).toBe('"default";r=399;t=1');
   });
 });

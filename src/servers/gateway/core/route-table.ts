@@ -1,4 +1,4 @@
-import { type BadPath, endOfPath, mostLenientPath, normalisePath } from './path.ts';
+import { type BadPath, findPathEndIndex, normalisePath, normalisePathLeniently } from './path.ts';
 
 /**
  * Finds the route of a request. Routes are stored in a trie of path segments, so a lookup's cost depends on
@@ -76,7 +76,7 @@ export class RouteTable<Route extends RoutePattern> {
 
   /** `target` is a request target in origin form: `/echo-b/call-echo?msg=hi`. */
   find(method: string, target: string): RouteMatch<Route> {
-    const end = endOfPath(target);
+    const end = findPathEndIndex(target);
     if (end >= 0) return this.#find(method, target, end) ?? this.#missing(target, end);
     const path = normalisePath(target.slice(0, ~end));
     if (typeof path !== 'string') return path;
@@ -85,7 +85,7 @@ export class RouteTable<Route extends RoutePattern> {
     if (found === undefined) return this.#missing(plain, path.length);
     // Also route the path as a lenient server would decode it, so that an encoded path cannot bypass another
     // route's rules.
-    const read = mostLenientPath(path);
+    const read = normalisePathLeniently(path);
     const other = read === path ? undefined : this.#find(method, read, read.length);
     if (other === undefined || other.route === found.route) return found;
     const { admission } = found.route;

@@ -8,9 +8,9 @@ import {
   takesForwarded,
 } from '../../../network/calls/index.ts';
 import type { ClientConnection } from './client.ts';
-import type { ConnectionListener, InstanceConnection, ResponseSource } from './connection.ts';
+import type { ConnectionListener, InstanceConnection, UpstreamResponseSource } from './connection.ts';
 import { attemptFailure } from './failure.ts';
-import { LinkedRequest, type LinkResponseListener } from './linked-request.ts';
+import { MultiplexedRequest, type MultiplexedResponseListener } from './linked-request.ts';
 import type { ConnectionPool } from './pool.ts';
 import { healthVerdictOfStatus, retryAfterMsOf } from './verdict.ts';
 
@@ -18,7 +18,7 @@ import { healthVerdictOfStatus, retryAfterMsOf } from './verdict.ts';
 const resendsMax = 8;
 
 /** The forwarded request that an attempt belongs to. It supplies the bytes and passes on the response. */
-export interface AttemptOwner {
+export interface ForwardedAttemptOwner {
   readonly pool: ConnectionPool;
   readonly calls: Calls;
   readonly client: ClientConnection;
@@ -32,11 +32,11 @@ export interface AttemptOwner {
   writeRequest(connection: InstanceConnection, target: Target, number: number): void;
   instanceDrained(): void;
 
-  headOf(source: ResponseSource): string;
+  headOf(source: UpstreamResponseSource): string;
   eventsBegin(): void;
-  passHead(source: ResponseSource, bytes: Buffer, from: number, to: number): boolean;
+  passHead(source: UpstreamResponseSource, bytes: Buffer, from: number, to: number): boolean;
   passSwitch(connection: InstanceConnection, bytes: Buffer, ended: () => void): void;
-  passHeld(head: string, bytes: readonly Buffer[], from: ResponseSource | undefined): void;
+  passHeld(head: string, bytes: readonly Buffer[], from: UpstreamResponseSource | undefined): void;
   responseEnded(): void;
 
   respondedBadly(attempt: ForwardedAttempt, status: number): void;
@@ -57,11 +57,11 @@ interface HeldResponse {
  * response byte, it was closed as idle while the request was in transit. A repeatable request is then resent
  * on another connection (RFC 9110, 9.2.2; RFC 9112, 9.3.1).
  */
-export class ForwardedAttempt implements Sending, ConnectionListener, LinkResponseListener {
+export class ForwardedAttempt implements Sending, ConnectionListener, MultiplexedResponseListener {
   readonly method: string;
   readonly target: Target;
-  readonly #forwarding: AttemptOwner;
-  #connection: ResponseSource | undefined;
+  readonly #forwarding: ForwardedAttemptOwner;
+  #connection: UpstreamResponseSource | undefined;
   #number: number;
   #hasLeft = false;
   #isSettled = false;
@@ -69,7 +69,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
   #resends = 0;
   #held: HeldResponse | undefined;
 
-  constructor(forwarding: AttemptOwner, target: Target) {
+  constructor(forwarding: ForwardedAttemptOwner, target: Target) {
     this.#forwarding = forwarding;
     this.method = forwarding.request.method;
     this.target = target;
@@ -84,7 +84,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
   begin(): void {
     const { instance } = this.target;
     if (takesForwarded(instance) && this.#forwarding.fitsLink) {
-      const linked = new LinkedRequest(instance, this);
+      const linked = new MultiplexedRequest(instance, this);
       const request = this.#forwarding.wholeRequest(linked.authority, this.target);
       this.#connection = linked;
       this.#hasLeft = true;
@@ -120,7 +120,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
     this.#forwarding.writeRequest(connection, this.target, this.#number);
   }
 
-  responded(connection: ResponseSource, bytes: Buffer, from: number, to: number): boolean {
+  responded(connection: UpstreamResponseSource, bytes: Buffer, from: number, to: number): boolean {
     const { writer } = this.#forwarding.client;
     const { status, head } = connection.reader;
 
@@ -172,7 +172,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
     );
   }
 
-  body(connection: ResponseSource, bytes: Buffer): boolean {
+  body(connection: UpstreamResponseSource, bytes: Buffer): boolean {
     if (!this.#isPassing) {
       this.#held?.bytes.push(bytes);
       return false;
@@ -193,7 +193,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
     this.#forwarding.instanceDrained();
   }
 
-  broken(connection: ResponseSource, cause: Error): void {
+  broken(connection: UpstreamResponseSource, cause: Error): void {
     this.#connection = undefined;
     if (this.#isPassing) {
       this.#forwarding.cutOff();
@@ -241,7 +241,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
     this.target.settled(outcome);
   }
 
-  #mayResend(connection: ResponseSource): boolean {
+  #mayResend(connection: UpstreamResponseSource): boolean {
     if (connection.served === 0 || connection.hasResponseBegun || this.#resends >= resendsMax) return false;
     if (!this.#forwarding.isRepeatable) return false;
     const number = this.target.resend();
@@ -252,7 +252,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
 }
 
 /** Returns the error for a request that cannot be resent, because part of its body was not kept. */
-export function notRepeatableError(): HoldfastError {
+export function bodyNotReplayableError(): HoldfastError {
   const text = 'The request cannot be sent again: its body is too large to keep.';
   return new HoldfastError('unavailable', text, { retryable: false });
 }

@@ -4,8 +4,8 @@ import { setTimeout as pass } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import {
   connectRawClient,
-  instance,
   startGatewayForPort,
+  startHttpInstance,
   startRawInstance,
   waitForText,
 } from '../testing/stage.ts';
@@ -15,7 +15,7 @@ const mebibyte = 1024 * 1024;
 describe('body forwarding', () => {
   it('streams a response: the first part reaches the client before the last is sent', async () => {
     const answers: ServerResponse[] = [];
-    const { port } = await instance((_, response) => {
+    const { port } = await startHttpInstance((_, response) => {
       response.setHeader('content-type', 'text/event-stream');
       response.write('data: 1\n\n');
       answers.push(response);
@@ -31,7 +31,7 @@ describe('body forwarding', () => {
 
   it('measures the latency of an event stream only until its response begins', async () => {
     const lastsMs = 50;
-    const { port } = await instance((_, response) => {
+    const { port } = await startHttpInstance((_, response) => {
       response.setHeader('content-type', 'text/event-stream');
       response.write('data: 1\n\n');
       response.on('close', () => response.end());
@@ -53,7 +53,7 @@ describe('body forwarding', () => {
   it('streams a request: the first part reaches the service before the last is sent', async () => {
     const parts: string[] = [];
     const first = Promise.withResolvers<void>();
-    const { port } = await instance((request, response) => {
+    const { port } = await startHttpInstance((request, response) => {
       request.on('data', (part) => {
         parts.push(String(part));
         first.resolve();
@@ -68,7 +68,7 @@ describe('body forwarding', () => {
   });
 
   it('preserves a chunked body and its trailers, sent whole or byte by byte', async () => {
-    const { port } = await instance((request, response) => {
+    const { port } = await startHttpInstance((request, response) => {
       const parts: Buffer[] = [];
       request.on('data', (part) => parts.push(part));
       request.on('end', () => {
@@ -92,7 +92,7 @@ describe('body forwarding', () => {
   it('applies backpressure to the service while the client does not read', async () => {
     let written = 0;
     let isDone = false;
-    const { port } = await instance((_, response) => {
+    const { port } = await startHttpInstance((_, response) => {
       response.setHeader('content-length', 64 * mebibyte);
       const part = Buffer.alloc(mebibyte, 'x');
       const more = (): void => {
@@ -136,7 +136,7 @@ describe('body forwarding', () => {
   it('does not corrupt a response that keeps arriving while the client is paused', async () => {
     const parts = Array.from({ length: 1_000 }, (_, number) => Buffer.alloc(16_000, `part ${number}, `));
     const sent = Promise.withResolvers<void>();
-    const { port } = await instance(async (_, response) => {
+    const { port } = await startHttpInstance(async (_, response) => {
       response.setHeader('content-length', 16_000 * parts.length);
       for (const part of parts) {
         // Each part is sent separately, so that each read of the gateway is below its backpressure threshold.
@@ -179,7 +179,7 @@ describe('body forwarding', () => {
   });
 
   it("does not count a slow upload against the route's timeout", async () => {
-    const { port } = await instance((request, response) => {
+    const { port } = await startHttpInstance((request, response) => {
       const parts: Buffer[] = [];
       request.on('data', (part) => parts.push(part));
       request.on('end', () => {
@@ -200,7 +200,7 @@ describe('body forwarding', () => {
   });
 
   it('forwards 100 Continue, and a rejection that precedes the request body', async () => {
-    const { port, server } = await instance((request, response) => {
+    const { port, server } = await startHttpInstance((request, response) => {
       request.resume().on('end', () => response.end('taken'));
     });
     const service = await startGatewayForPort(port);
@@ -251,7 +251,7 @@ describe('body forwarding', () => {
   });
 
   it('keeps the connection usable after bodiless responses: HEAD, 204 and 304', async () => {
-    const { port } = await instance((request, response) => {
+    const { port } = await startHttpInstance((request, response) => {
       if (request.url === '/304') response.writeHead(304, { etag: '"1"' }).end();
       else if (request.url === '/204') response.writeHead(204).end();
       else response.setHeader('content-length', 9).end('something');
@@ -267,7 +267,7 @@ describe('body forwarding', () => {
   it('aborts the upstream request when the client disconnects at any stage', async () => {
     const gone: string[] = [];
     const reached: string[] = [];
-    const { port } = await instance((request, response) => {
+    const { port } = await startHttpInstance((request, response) => {
       const stage = request.url as string;
       reached.push(stage);
       response.on('close', () => gone.push(stage));
@@ -333,7 +333,7 @@ describe('gateway connections', () => {
   });
 
   it('responds to pipelined requests in order when the first is the slowest', async () => {
-    const { port } = await instance((request, response) => {
+    const { port } = await startHttpInstance((request, response) => {
       setTimeout(
         () => response.setHeader('content-length', 2).end(request.url),
         request.url === '/1' ? 50 : 0,
@@ -352,7 +352,7 @@ describe('gateway connections', () => {
 
   it('forwards nothing that follows a request with Connection: close', async () => {
     const asked: string[] = [];
-    const { port } = await instance(({ url }, response) => {
+    const { port } = await startHttpInstance(({ url }, response) => {
       asked.push(String(url));
       response.end();
     });
@@ -373,7 +373,7 @@ describe('gateway connections', () => {
   });
 
   it('closes a connection on an endless header, a stalled body or idleness', async () => {
-    const { port } = await instance((request, response) =>
+    const { port } = await startHttpInstance((request, response) =>
       request.resume().on('end', () => response.end()),
     );
     const service = await startGatewayForPort(port, { checkEveryMs: 20 });

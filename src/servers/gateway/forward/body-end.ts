@@ -2,13 +2,13 @@ import { ignore } from '../../../foundation/std/index.ts';
 import {
   ChunkReader,
   chunkedBodyLength,
-  headIncomplete,
+  httpHeadIncomplete,
+  httpHeadInvalid,
   limits,
   type ParseProblem,
-  refused,
   untilCloseBodyLength,
 } from '../../../network/http1/index.ts';
-import { fieldNames } from './headers.ts';
+import { gatewayHeaderNameTable } from './headers.ts';
 
 /**
  * Finds where a body ends in the bytes of its connection; the bytes themselves are passed on as they came.
@@ -29,20 +29,20 @@ export class BodyEndDetector {
   begin(length: number): void {
     this.#left = length;
     if (length !== chunkedBodyLength) return;
-    this.#chunks ??= new ChunkReader(fieldNames, limits);
+    this.#chunks ??= new ChunkReader(gatewayHeaderNameTable, limits);
     this.#chunks.reset();
   }
 
-  /** Works like `HeadReader.take`. `onData` gets the data of chunks without their framing. */
+  /** Works like `HttpHeadParser.take`. `onData` gets the data of chunks without their framing. */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void = ignore): number {
-    if (this.#left === untilCloseBodyLength) return headIncomplete;
+    if (this.#left === untilCloseBodyLength) return httpHeadIncomplete;
     if (this.#left === chunkedBodyLength) {
       const end = (this.#chunks as ChunkReader).take(bytes, from, onData);
-      if (end !== headIncomplete && end !== refused) this.#left = 0;
+      if (end !== httpHeadIncomplete && end !== httpHeadInvalid) this.#left = 0;
       return end;
     }
     const end = Math.min(bytes.length, from + this.#left);
     this.#left -= end - from;
-    return this.#left === 0 ? end : headIncomplete;
+    return this.#left === 0 ? end : httpHeadIncomplete;
   }
 }

@@ -1,21 +1,21 @@
 import type { Socket } from 'node:net';
 import { ignore } from '../../../foundation/std/index.ts';
 import {
-  headIncomplete,
   limits as http1Limits,
+  httpHeadIncomplete,
+  httpHeadInvalid,
   type ParseProblem,
   RequestReader,
-  refused,
 } from '../../../network/http1/index.ts';
 import { BodyEndDetector } from './body-end.ts';
-import { fieldNames } from './headers.ts';
+import { gatewayHeaderNameTable } from './headers.ts';
 import { type GatewayResponse, serializeResponse } from './own-response.ts';
-import { ClientSpeedCheck } from './pace.ts';
+import { SlowClientDetector } from './pace.ts';
 import { ResponseWriter } from './response-writer.ts';
-import type { Tunnel } from './tunnel.ts';
+import type { UpgradeTunnel } from './tunnel.ts';
 
 /** Receives the events of a client while its request is being forwarded. */
-export interface ClientListener {
+export interface ClientConnectionListener {
   /** A part of the response has been sent to the client. */
   readonly hasBegun: boolean;
   /** Takes a part of the request body. Returns false for backpressure. */
@@ -25,7 +25,7 @@ export interface ClientListener {
 }
 
 /** The owner of the client connections. */
-export interface ClientConnections {
+export interface ClientConnectionOwner {
   readonly isDraining: boolean;
   /** Handles a request whose head is complete. It must call `respond`, `forward` or `toApp`. */
   handle(client: ClientConnection): void;
@@ -42,14 +42,14 @@ export interface ClientConnections {
  */
 export class ClientConnection {
   readonly socket: Socket;
-  readonly reader: RequestReader = new RequestReader(fieldNames, http1Limits);
+  readonly reader: RequestReader = new RequestReader(gatewayHeaderNameTable, http1Limits);
   readonly writer: ResponseWriter = new ResponseWriter(this);
   readonly address: string;
-  readonly #owner: ClientConnections;
+  readonly #owner: ClientConnectionOwner;
   readonly #bodyEnd = new BodyEndDetector();
-  #forwarding: ClientListener | undefined;
+  #forwarding: ClientConnectionListener | undefined;
   /** The tunnel, once the connection has been upgraded. */
-  tunnel: Tunnel | undefined;
+  tunnel: UpgradeTunnel | undefined;
   /** A request is being served. */
   #isBusy = false;
   #isReadingRequests = false;
@@ -60,9 +60,9 @@ export class ClientConnection {
   #rest: Buffer | undefined;
   #bodyBytes = 0;
   bodyBytesMax = 0;
-  readonly #pace = new ClientSpeedCheck();
+  readonly #pace = new SlowClientDetector();
 
-  constructor(owner: ClientConnections, socket: Socket) {
+  constructor(owner: ClientConnectionOwner, socket: Socket) {
     this.#owner = owner;
     this.socket = socket;
     this.address = socket.remoteAddress ?? '';
@@ -111,7 +111,7 @@ export class ClientConnection {
     this.close();
   }
 
-  forward(forwarding: ClientListener): void {
+  forward(forwarding: ClientConnectionListener): void {
     this.#forwarding = forwarding;
     const rest = this.#rest;
     if (this.#bodyEnd.hasCome || rest === undefined) return;
@@ -148,7 +148,7 @@ export class ClientConnection {
   /**
    * Turns the connection into a tunnel. `bytes` are what the instance has already sent in the new protocol.
    */
-  becomes(tunnel: Tunnel, bytes: Buffer): void {
+  becomes(tunnel: UpgradeTunnel, bytes: Buffer): void {
     this.tunnel = tunnel;
     this.#forwarding = undefined;
     this.socket.off('data', this.#onData);
@@ -246,8 +246,8 @@ export class ClientConnection {
   #take(bytes: Buffer): void {
     const { reader } = this;
     const end = reader.take(bytes, 0);
-    if (end === headIncomplete) return;
-    if (end === refused) {
+    if (end === httpHeadIncomplete) return;
+    if (end === httpHeadInvalid) {
       this.#refuse(reader.problem as ParseProblem);
       return;
     }
@@ -267,11 +267,11 @@ export class ClientConnection {
       return;
     }
     const end = this.#bodyEnd.take(bytes, 0);
-    if (end === refused) {
+    if (end === httpHeadInvalid) {
       this.#refuseBody(this.#bodyEnd.problem as ParseProblem);
       return;
     }
-    const isWhole = end !== headIncomplete;
+    const isWhole = end !== httpHeadIncomplete;
     if (isWhole && end < bytes.length) this.#rest = bytes.subarray(end);
     const part = isWhole && end < bytes.length ? bytes.subarray(0, end) : bytes;
     this.#bodyBytes += part.length;

@@ -1,20 +1,20 @@
 import type { Socket } from 'node:net';
 import { authorityOf } from '../../../foundation/std/index.ts';
-import { connectedEvent, dial } from '../../../foundation/tls/index.ts';
+import { dial, socketConnectEventName } from '../../../foundation/tls/index.ts';
 import type { Instance } from '../../../network/calls/index.ts';
 import {
-  headIncomplete,
   limits as http1Limits,
+  httpHeadIncomplete,
+  httpHeadInvalid,
   ResponseReader,
-  refused,
   untilCloseBodyLength,
 } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
 import { BodyEndDetector } from './body-end.ts';
-import { fieldNames } from './headers.ts';
+import { gatewayHeaderNameTable } from './headers.ts';
 
 /** Where a response comes from: a connection, or a stream of a link. */
-export interface ResponseSource {
+export interface UpstreamResponseSource {
   readonly socket: { pause(): void; resume(): void };
   /** The instance's `host:port`. */
   readonly authority: string;
@@ -34,13 +34,13 @@ export interface ResponseListener {
    * The response head has arrived. `bytes` from `from` to `to` are body, which may be complete. Returns true
    * if the buffer may be reused for the next read.
    */
-  responded(source: ResponseSource, bytes: Buffer, from: number, to: number): boolean;
+  responded(source: UpstreamResponseSource, bytes: Buffer, from: number, to: number): boolean;
   /** Called with each part of the body. Returns true if the buffer may be reused. */
-  body(source: ResponseSource, bytes: Buffer): boolean;
+  body(source: UpstreamResponseSource, bytes: Buffer): boolean;
   /** Called when the body has ended and the source has been released. */
-  ended(source: ResponseSource): void;
+  ended(source: UpstreamResponseSource): void;
   /** Called when the source has failed and is closed. */
-  broken(source: ResponseSource, cause: Error): void;
+  broken(source: UpstreamResponseSource, cause: Error): void;
 }
 
 export interface ConnectionListener extends ResponseListener {
@@ -60,10 +60,10 @@ export interface ConnectionListener extends ResponseListener {
  * response before its request, or ambiguous framing. Invariant: it is idle in its pool and being read, or
  * serves a request, or is closed.
  */
-export class InstanceConnection implements ResponseSource {
+export class InstanceConnection implements UpstreamResponseSource {
   readonly socket: Socket;
   readonly authority: string;
-  readonly reader: ResponseReader = new ResponseReader(fieldNames, http1Limits);
+  readonly reader: ResponseReader = new ResponseReader(gatewayHeaderNameTable, http1Limits);
   readonly bodyEnd: BodyEndDetector = new BodyEndDetector();
   served = 0;
   hasResponseBegun = false;
@@ -86,7 +86,7 @@ export class InstanceConnection implements ResponseSource {
     this.authority = instance.isHttps ? authorityOf(instance).replace(/:443$/, '') : authorityOf(instance);
     const onread = { buffer: () => this.#nextBuffer(), callback: (length: number) => this.#read(length) };
     this.socket = dial(instance, { noDelay: true, keepAlive: true, allowHalfOpen: true, onread });
-    this.socket.on(connectedEvent(this.socket), () => {
+    this.socket.on(socketConnectEventName(this.socket), () => {
       this.isConnected = true;
       this.user?.connected(this);
     });
@@ -145,8 +145,8 @@ export class InstanceConnection implements ResponseSource {
     const user = this.user as ConnectionListener;
     const { reader } = this;
     const end = reader.take(bytes, from, user.method);
-    if (end === headIncomplete) return;
-    if (end === refused) {
+    if (end === httpHeadIncomplete) return;
+    if (end === httpHeadInvalid) {
       this.#refuse(reader.problem?.message);
       return;
     }
@@ -156,11 +156,11 @@ export class InstanceConnection implements ResponseSource {
     }
     this.bodyEnd.begin(reader.bodyLength);
     const bodyEnd = this.bodyEnd.hasCome ? end : this.bodyEnd.take(bytes, end);
-    if (bodyEnd === refused) {
+    if (bodyEnd === httpHeadInvalid) {
       this.#refuse(this.bodyEnd.problem?.message);
       return;
     }
-    const isWhole = bodyEnd !== headIncomplete;
+    const isWhole = bodyEnd !== httpHeadIncomplete;
     this.#isInBody = !isWhole;
     this.#isBufferFree = user.responded(this, bytes, end, isWhole ? bodyEnd : bytes.length);
     if (isWhole) this.#finish(bytes, bodyEnd);
@@ -190,11 +190,11 @@ export class InstanceConnection implements ResponseSource {
   #takeBody(bytes: Buffer): void {
     const user = this.user as ConnectionListener;
     const end = this.bodyEnd.take(bytes, 0);
-    if (end === refused) {
+    if (end === httpHeadInvalid) {
       this.#refuse(this.bodyEnd.problem?.message);
       return;
     }
-    const isWhole = end !== headIncomplete;
+    const isWhole = end !== httpHeadIncomplete;
     this.#isBufferFree = user.body(this, isWhole && end < bytes.length ? bytes.subarray(0, end) : bytes);
     if (isWhole) this.#finish(bytes, end);
   }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { connectRawClient, instance, startGatewayForPort } from '../testing/stage.ts';
+import { connectRawClient, startGatewayForPort, startHttpInstance } from '../testing/stage.ts';
 
 it('does not send the next request as the unsent body of a request with an early response', async () => {
-  const { port } = await instance((request, response) => response.end(request.url));
+  const { port } = await startHttpInstance((request, response) => response.end(request.url));
   const gateway = await startGatewayForPort(port);
   const early = await connectRawClient(gateway);
   early.write('POST /up/early HTTP/1.1\r\nHost: test\r\nContent-Length: 400\r\n\r\n');

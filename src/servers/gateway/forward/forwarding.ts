@@ -11,17 +11,17 @@ import {
   type TraceContext,
   type Upstream,
 } from '../../../network/calls/index.ts';
-import { type AddressTranslation, translateHeaders } from '../core/public-addresses.ts';
+import { type ProxyRedirectRewrite, rewriteHeaderUrls } from '../core/public-addresses.ts';
 import { limits } from '../limits.ts';
-import { type AttemptOwner, ForwardedAttempt, notRepeatableError } from './attempt.ts';
-import type { ClientConnection, ClientListener } from './client.ts';
-import type { InstanceConnection, ResponseSource } from './connection.ts';
+import { bodyNotReplayableError, ForwardedAttempt, type ForwardedAttemptOwner } from './attempt.ts';
+import type { ClientConnection, ClientConnectionListener } from './client.ts';
+import type { InstanceConnection, UpstreamResponseSource } from './connection.ts';
 import { responseHeadersDroppedWhenReframed } from './headers.ts';
 import type { ConnectionPool } from './pool.ts';
-import { Tunnel } from './tunnel.ts';
+import { UpgradeTunnel } from './tunnel.ts';
 
 /** The request as it is sent to any instance. */
-export interface ForwardedRequest extends AddressTranslation {
+export interface ForwardedRequest extends ProxyRedirectRewrite {
   readonly method: string;
   /** The forwarded header lines, with their line ends. */
   readonly lines: string;
@@ -62,7 +62,10 @@ export interface ForwardingObserver {
  * Forwards one request, from its head to the last byte of its response. Bytes are streamed with backpressure.
  * Invariant: the client gets one response, either complete or cut off where it broke.
  */
-export class RequestForwarder extends Exchange<ForwardedAttempt> implements AttemptOwner, ClientListener {
+export class RequestForwarder
+  extends Exchange<ForwardedAttempt>
+  implements ForwardedAttemptOwner, ClientConnectionListener
+{
   readonly pool: ConnectionPool;
   readonly calls: Calls;
   readonly client: ClientConnection;
@@ -85,7 +88,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
   #sending: InstanceConnection | undefined;
   #target: Target | undefined;
   /** The connection that the response comes from. */
-  #responding: ResponseSource | undefined;
+  #responding: UpstreamResponseSource | undefined;
   #held: ForwardedAttempt | undefined;
   /** A part of the response has been sent to the client. */
   hasBegun = false;
@@ -125,7 +128,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
   // Callbacks from the call core.
 
   override send(target: Target): ForwardedAttempt {
-    if (this.#hasLostBody) throw notRepeatableError();
+    if (this.#hasLostBody) throw bodyNotReplayableError();
     this.instance = target.instance;
     this.#observer.attemptBegins(target.instance);
     const attempt = new ForwardedAttempt(this, target);
@@ -236,11 +239,11 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
     this.client.wantsBody();
   }
 
-  headOf({ reader, authority }: ResponseSource): string {
+  headOf({ reader, authority }: UpstreamResponseSource): string {
     const { request } = this;
     this.status = reader.status;
     return this.client.writer.headOf(reader, request.responseLines, (lines) =>
-      translateHeaders(request.hasCors ? lines.replace(corsGrants, '') : lines, request, authority),
+      rewriteHeaderUrls(request.hasCors ? lines.replace(corsGrants, '') : lines, request, authority),
     );
   }
 
@@ -249,7 +252,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
   }
 
   /** Forwards the response head. Returns false for backpressure. */
-  passHead(connection: ResponseSource, bytes: Buffer, from: number, to: number): boolean {
+  passHead(connection: UpstreamResponseSource, bytes: Buffer, from: number, to: number): boolean {
     this.#dropHeld();
     this.hasBegun = true;
     this.#responding = connection;
@@ -264,7 +267,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
     const protocol = this.request.upgrade ?? '';
     const line = head.text.slice(0, head.lineLength + 2);
     const upgrade = `connection: upgrade\r\nupgrade: ${protocol}\r\n`;
-    const lines = translateHeaders(
+    const lines = rewriteHeaderUrls(
       head.linesWithout(responseHeadersDroppedWhenReframed),
       this.request,
       authority,
@@ -272,7 +275,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
     this.client.socket.write(`${line}${lines}${upgrade}\r\n`, 'latin1');
     const isWebSocket = protocol === 'websocket';
     this.client.becomes(
-      new Tunnel({ client: this.client.socket, instance: socket, isWebSocket, ended }),
+      new UpgradeTunnel({ client: this.client.socket, instance: socket, isWebSocket, ended }),
       bytes,
     );
   }
@@ -291,7 +294,7 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
   }
 
   /** Sends as much of a buffered failure response as has arrived. */
-  passHeld(head: string, bytes: readonly Buffer[], from: ResponseSource | undefined): void {
+  passHeld(head: string, bytes: readonly Buffer[], from: UpstreamResponseSource | undefined): void {
     this.hasBegun = true;
     this.#responding = from;
     const { socket, writer } = this.client;

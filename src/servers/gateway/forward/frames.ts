@@ -49,7 +49,7 @@ export const readBigEndian = (bytes: readonly number[]): number =>
   bytes.reduce((sum, byte) => sum * 256 + byte, 0);
 
 /** A WebSocket's frame (RFC 6455, 5.2): its length in 7, 16 or 64 bits, then the key of a masked one. */
-export const webSocketFrame: PayloadLengthReader = (head) => {
+export const readWebSocketPayloadLength: PayloadLengthReader = (head) => {
   const [, second] = head;
   if (second === undefined) return undefined;
   const short = second & 0x7f;
@@ -60,12 +60,12 @@ export const webSocketFrame: PayloadLengthReader = (head) => {
 };
 
 /** The close code "Service Restart", which tells clients to reconnect. */
-export const serviceRestartCode = 1012;
+export const serviceRestartCloseCode = 1012;
 
 /**
  * Builds a close frame. A frame from a client is masked, here with a key of zeros (RFC 6455, 5.3 and 5.5.1).
  */
-export function closeFrame(code: number, isMasked: boolean): Buffer {
+export function webSocketCloseFrame(code: number, isMasked: boolean): Buffer {
   const payload = [code >> 8, code & 0xff];
   return Buffer.from(isMasked ? [0x88, 0x82, 0, 0, 0, 0, ...payload] : [0x88, 0x02, ...payload]);
 }

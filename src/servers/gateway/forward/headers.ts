@@ -1,7 +1,7 @@
-import { FieldNames, headerFieldCodes } from '../../../network/http1/index.ts';
+import { HeaderNameMatcher, headerFieldCodes } from '../../../network/http1/index.ts';
 
 /** Headers that the gateway treats specially. */
-export const gatewayField = {
+export const gatewayHeaderCodes = {
   forwardedFor: headerFieldCodes.firstOwn,
   /** Other headers in which a proxy describes the client. */
   forwarded: headerFieldCodes.firstOwn + 1,
@@ -15,23 +15,23 @@ export const gatewayField = {
   trailer: headerFieldCodes.firstOwn + 6,
 } as const;
 
-export const fieldNames: FieldNames = new FieldNames(
+export const gatewayHeaderNameTable: HeaderNameMatcher = new HeaderNameMatcher(
   {
-    'x-forwarded-for': gatewayField.forwardedFor,
-    'x-forwarded-host': gatewayField.forwarded,
-    'x-forwarded-proto': gatewayField.forwarded,
-    'x-forwarded-port': gatewayField.forwarded,
-    'x-forwarded-prefix': gatewayField.forwarded,
-    'x-real-ip': gatewayField.forwarded,
-    forwarded: gatewayField.forwarded,
-    'x-user': gatewayField.claimedUser,
-    traceparent: gatewayField.internal,
-    tracestate: gatewayField.internal,
-    'retry-after': gatewayField.retryAfter,
-    authorization: gatewayField.authorization,
-    trailer: gatewayField.trailer,
+    'x-forwarded-for': gatewayHeaderCodes.forwardedFor,
+    'x-forwarded-host': gatewayHeaderCodes.forwarded,
+    'x-forwarded-proto': gatewayHeaderCodes.forwarded,
+    'x-forwarded-port': gatewayHeaderCodes.forwarded,
+    'x-forwarded-prefix': gatewayHeaderCodes.forwarded,
+    'x-real-ip': gatewayHeaderCodes.forwarded,
+    forwarded: gatewayHeaderCodes.forwarded,
+    'x-user': gatewayHeaderCodes.claimedUser,
+    traceparent: gatewayHeaderCodes.internal,
+    tracestate: gatewayHeaderCodes.internal,
+    'retry-after': gatewayHeaderCodes.retryAfter,
+    authorization: gatewayHeaderCodes.authorization,
+    trailer: gatewayHeaderCodes.trailer,
   },
-  { name: 'x-holdfast-', code: gatewayField.internal },
+  { name: 'x-holdfast-', code: gatewayHeaderCodes.internal },
 );
 
 const marked = (codes: readonly number[]): Uint8Array => {
@@ -48,25 +48,25 @@ const notForwarded = [
   headerFieldCodes.upgrade,
   headerFieldCodes.hop,
   headerFieldCodes.te,
-  gatewayField.forwardedFor,
-  gatewayField.forwarded,
-  gatewayField.internal,
-  gatewayField.claimedUser,
+  gatewayHeaderCodes.forwardedFor,
+  gatewayHeaderCodes.forwarded,
+  gatewayHeaderCodes.internal,
+  gatewayHeaderCodes.claimedUser,
 ];
-export const droppedFromRequests: Uint8Array = marked(notForwarded);
+export const droppedRequestHeaders: Uint8Array = marked(notForwarded);
 
 /** The request headers that are not forwarded if the bearer token is replaced by the signed identity. */
 export const requestHeadersDroppedWithToken: Uint8Array = marked([
   ...notForwarded,
-  gatewayField.authorization,
+  gatewayHeaderCodes.authorization,
 ]);
 
 /** Response headers that are not forwarded. */
-export const droppedFromResponses: Uint8Array = marked([
+export const droppedResponseHeaders: Uint8Array = marked([
   headerFieldCodes.connection,
   headerFieldCodes.upgrade,
   headerFieldCodes.hop,
-  gatewayField.internal,
+  gatewayHeaderCodes.internal,
 ]);
 
 /** The response headers that are not forwarded if the framing of the body is changed. */
@@ -76,6 +76,6 @@ export const responseHeadersDroppedWhenReframed: Uint8Array = marked([
   headerFieldCodes.hop,
   headerFieldCodes.contentLength,
   headerFieldCodes.transferEncoding,
-  gatewayField.trailer,
-  gatewayField.internal,
+  gatewayHeaderCodes.trailer,
+  gatewayHeaderCodes.internal,
 ]);

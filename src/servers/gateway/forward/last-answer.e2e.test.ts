@@ -1,9 +1,9 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { connectRawClient, instance, startGatewayForPort } from '../testing/stage.ts';
+import { connectRawClient, startGatewayForPort, startHttpInstance } from '../testing/stage.ts';
 
 it('delivers the whole last response to a late reader before closing', { timeout: 60_000 }, async () => {
-  const { port } = await instance(({ url }, response) => {
+  const { port } = await startHttpInstance(({ url }, response) => {
     const size = Number(url?.slice(1));
     response.setHeader('content-length', size);
     response.end(Buffer.alloc(size, 'x'));

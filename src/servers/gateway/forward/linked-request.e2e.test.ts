@@ -11,7 +11,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { fixedConfigSource } from '../config/index.ts';
 import { gatewayService } from '../service.ts';
-import { addCleanup, startRegistryWith } from '../testing/stage.ts';
+import { addCleanup, startRegistryWithInstances } from '../testing/stage.ts';
 
 const Any = z.looseObject({});
 const Id = z.object({ id: z.string() });
@@ -69,7 +69,7 @@ async function start({ wrap = (definition) => definition, host = undefined, ...o
   const common = {
     host: nodeHost({ faultsAllowed: false }),
     env: {
-      HOLDFAST_REGISTRY: await startRegistryWith('up', []),
+      HOLDFAST_REGISTRY: await startRegistryWithInstances('up', []),
       LOG_LEVEL: 'silent',
       CLUSTER_KEY: 'the-key-of-this-test',
     },

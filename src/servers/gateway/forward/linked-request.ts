@@ -1,29 +1,33 @@
 import { authorityOf } from '../../../foundation/std/index.ts';
 import type { Calls, Instance } from '../../../network/calls/index.ts';
-import { headIncomplete, limits as http1Limits, ResponseReader } from '../../../network/http1/index.ts';
+import { limits as http1Limits, httpHeadIncomplete, ResponseReader } from '../../../network/http1/index.ts';
 import type { LinkStream, StreamHandlers } from '../../../network/link/index.ts';
 import { BodyEndDetector } from './body-end.ts';
-import { MalformedResponseError, type ResponseListener, type ResponseSource } from './connection.ts';
-import { fieldNames } from './headers.ts';
+import {
+  MalformedResponseError,
+  type ResponseListener,
+  type UpstreamResponseSource,
+} from './connection.ts';
+import { gatewayHeaderNameTable } from './headers.ts';
 
 /**
  * All linked requests share one reader, because a response head arrives whole and is consumed within one
  * call.
  */
-const reader = new ResponseReader(fieldNames, http1Limits);
+const reader = new ResponseReader(gatewayHeaderNameTable, http1Limits);
 
-export interface LinkResponseListener extends ResponseListener {
+export interface MultiplexedResponseListener extends ResponseListener {
   /** Called if the instance has not executed the request and asks for it to be sent over HTTP instead. */
   refused(): void;
 }
 
 /** One request on a stream of the instance's link. Invariant: `ended`, `broken` or `refused` comes last. */
-export class LinkedRequest implements ResponseSource, StreamHandlers {
+export class MultiplexedRequest implements UpstreamResponseSource, StreamHandlers {
   readonly reader: ResponseReader = reader;
   readonly bodyEnd: BodyEndDetector = new BodyEndDetector();
   readonly authority: string;
   /** Backpressure works by not granting the stream further flow-control credit. */
-  readonly socket: ResponseSource['socket'] = this;
+  readonly socket: UpstreamResponseSource['socket'] = this;
   /**
    * This is always 0 so that a failed request is not resent: unlike a pooled connection, a link is never
    * closed for being idle.
@@ -31,12 +35,12 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
   readonly served = 0;
   hasResponseBegun = false;
   readonly #instance: Instance;
-  #user: LinkResponseListener | undefined;
+  #user: MultiplexedResponseListener | undefined;
   #stream: LinkStream | undefined;
   #isPaused = false;
   #unconsumedBytes = 0;
 
-  constructor(instance: Instance, user: LinkResponseListener) {
+  constructor(instance: Instance, user: MultiplexedResponseListener) {
     this.authority = authorityOf(instance);
     this.#instance = instance;
     this.#user = user;
@@ -75,10 +79,10 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
       return;
     }
     const end = this.bodyEnd.take(bytes, from);
-    const to = end === headIncomplete ? byteLength : end;
+    const to = end === httpHeadIncomplete ? byteLength : end;
     if (from > 0) user.responded(this, bytes, from, to);
     else user.body(this, bytes.subarray(0, to));
-    if (end !== headIncomplete) this.#detach()?.ended(this);
+    if (end !== httpHeadIncomplete) this.#detach()?.ended(this);
     else if (!this.#isPaused) this.resume();
   }
 
@@ -95,12 +99,12 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
     this.hasResponseBegun = true;
     reader.reset();
     const end = reader.take(bytes, 0, method);
-    if (end < 0 || reader.bodyLength < 0) return headIncomplete;
+    if (end < 0 || reader.bodyLength < 0) return httpHeadIncomplete;
     this.bodyEnd.begin(reader.bodyLength);
     return end;
   }
 
-  #detach(): LinkResponseListener | undefined {
+  #detach(): MultiplexedResponseListener | undefined {
     const user = this.#user;
     this.#user = undefined;
     return user;

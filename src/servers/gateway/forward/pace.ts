@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { limits } from '../limits.ts';
 
 /** Checks once a second how fast a client sends and reads, because a slow client ties up capacity. */
-export class ClientSpeedCheck {
+export class SlowClientDetector {
   #seenBytes = 0;
   #slowSeconds = 0;
   #headSeconds = 0;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { connectRawClient, instance, startGatewayForPort } from '../testing/stage.ts';
+import { connectRawClient, startGatewayForPort, startHttpInstance } from '../testing/stage.ts';
 
 it('responds in order to thousands of pipelined requests', async () => {
-  const { port } = await instance((request, response) => response.end(request.url));
+  const { port } = await startHttpInstance((request, response) => response.end(request.url));
   const connection = await connectRawClient(await startGatewayForPort(port));
   const count = 5_000;
   connection.write(
@@ -14,7 +14,7 @@ it('responds in order to thousands of pipelined requests', async () => {
 
 it('stops forwarding pipelined requests while the client does not read the responses', async () => {
   let asked = 0;
-  const { port } = await instance((_, response) => {
+  const { port } = await startHttpInstance((_, response) => {
     asked += 1;
     response.setHeader('content-length', 15_000);
     response.end(Buffer.alloc(15_000, 'x'));

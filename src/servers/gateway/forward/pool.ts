@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '../../../foundation/host/index.ts';
-import { connectedEvent } from '../../../foundation/tls/index.ts';
+import { socketConnectEventName } from '../../../foundation/tls/index.ts';
 import type { Instance } from '../../../network/calls/index.ts';
 import { limits } from '../limits.ts';
 import { InstanceConnection } from './connection.ts';
@@ -36,7 +36,7 @@ export class ConnectionPool {
         if (!connection.isConnected) connection.socket.destroy(new Error('it did not respond in time'));
       });
     });
-    connection.socket.once(connectedEvent(connection.socket), () => timer.cancel());
+    connection.socket.once(socketConnectEventName(connection.socket), () => timer.cancel());
     connection.socket.once('close', () => timer.cancel());
     return connection;
   }

@@ -8,7 +8,11 @@ import {
   untilCloseBodyLength,
 } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
-import { droppedFromResponses, fieldNames, responseHeadersDroppedWhenReframed } from './headers.ts';
+import {
+  droppedResponseHeaders,
+  gatewayHeaderNameTable,
+  responseHeadersDroppedWhenReframed,
+} from './headers.ts';
 
 /** The part of a client's connection that responses are written to. */
 interface ResponseRecipient {
@@ -43,12 +47,12 @@ export class ResponseWriter {
     const { isHttp10 } = this.#client.reader;
     const isUnchunked = bodyLength === chunkedBodyLength && isHttp10;
     this.#addsChunking = bodyLength === untilCloseBodyLength && !isHttp10;
-    this.#unchunking = isUnchunked ? new ChunkReader(fieldNames, http1Limits) : undefined;
+    this.#unchunking = isUnchunked ? new ChunkReader(gatewayHeaderNameTable, http1Limits) : undefined;
     const line = head.text.slice('HTTP/1.x'.length, head.lineLength + 2);
     // Framing headers are stripped from a 204, or a client might wait for a body (RFC 9112, 6.1).
     const isFramed = !isUnchunked && status !== 204;
     const lines = translate(
-      head.linesWithout(isFramed ? droppedFromResponses : responseHeadersDroppedWhenReframed),
+      head.linesWithout(isFramed ? droppedResponseHeaders : responseHeadersDroppedWhenReframed),
     );
     const framing = this.#addsChunking ? 'transfer-encoding: chunked\r\n' : '';
     const connection = this.#client.connectionLine(bodyLength >= 0 || !isHttp10);

@@ -10,13 +10,13 @@ import { gatewayService } from '../service.ts';
 import {
   addCleanup,
   connectRawClient,
-  instance,
   startGatewayForPort,
+  startHttpInstance,
   startRawInstance,
-  startRegistryWith,
+  startRegistryWithInstances,
   waitForText,
 } from '../testing/stage.ts';
-import { closeFrame, FrameBoundaryTracker, webSocketFrame } from './frames.ts';
+import { FrameBoundaryTracker, readWebSocketPayloadLength, webSocketCloseFrame } from './frames.ts';
 
 const upgrade = [
   'Connection: Upgrade',
@@ -26,7 +26,7 @@ const upgrade = [
 
 /** Starts a service that accepts WebSocket upgrades and hands each socket to `talk`. */
 async function speaker(talk: (socket: Socket) => void): Promise<number> {
-  const { port, server } = await instance((_, response) => response.end());
+  const { port, server } = await startHttpInstance((_, response) => response.end());
   server.on('upgrade', (request, socket: Socket, head: Buffer) => {
     const key = `${request.headers['sec-websocket-key']}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
     const accept = createHash('sha1').update(key).digest('base64');
@@ -104,15 +104,15 @@ describe('WebSocket tunnel', () => {
     await waitForText(connection, 'half');
     const drained = service.drain();
     await connection.ended();
-    const close = closeFrame(1012, false).toString('latin1');
+    const close = webSocketCloseFrame(1012, false).toString('latin1');
     expect(connection.unread).toBe(`\x81\x06whole?\x81\x08halfdone${close}`);
-    await expect.poll(() => Buffer.concat(told)).toEqual(closeFrame(1012, true));
+    await expect.poll(() => Buffer.concat(told)).toEqual(webSocketCloseFrame(1012, true));
     connection.close();
     await drained;
   });
 
   it('forwards a rejected upgrade as an ordinary response', async () => {
-    const { port, server } = await instance(() => {});
+    const { port, server } = await startHttpInstance(() => {});
     server.on('upgrade', (_, socket: Socket) => {
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 2\r\n\r\nno');
     });
@@ -131,7 +131,10 @@ describe('WebSocket tunnel', () => {
     };
     const service = await startService(gatewayService(fixedConfigSource(config)), {
       host: nodeHost({ faultsAllowed: false }),
-      env: { HOLDFAST_REGISTRY: await startRegistryWith('up', [hung.port, speaking]), LOG_LEVEL: 'silent' },
+      env: {
+        HOLDFAST_REGISTRY: await startRegistryWithInstances('up', [hung.port, speaking]),
+        LOG_LEVEL: 'silent',
+      },
     });
     addCleanup(() => service.drain(100));
     while (asked === 0) {
@@ -252,7 +255,7 @@ describe('FrameFollower', () => {
         ends.push(size);
       }
       const bytes = Buffer.concat(parts);
-      const frames = new FrameBoundaryTracker(webSocketFrame);
+      const frames = new FrameBoundaryTracker(readWebSocketPayloadLength);
       const found: number[] = [];
       for (let at = 0; at < bytes.length; ) {
         const until = Math.min(bytes.length, at + 1 + prng.below(prng.chance(0.5) ? 4 : 40_000));

@@ -1,8 +1,13 @@
 import type { Socket } from 'node:net';
 import { resetSocket } from '../../../foundation/tls/index.ts';
-import { closeFrame, FrameBoundaryTracker, serviceRestartCode, webSocketFrame } from './frames.ts';
+import {
+  FrameBoundaryTracker,
+  readWebSocketPayloadLength,
+  serviceRestartCloseCode,
+  webSocketCloseFrame,
+} from './frames.ts';
 
-export interface TunnelOptions {
+export interface UpgradeTunnelOptions {
   readonly client: Socket;
   readonly instance: Socket;
   readonly isWebSocket: boolean;
@@ -10,13 +15,13 @@ export interface TunnelOptions {
 }
 
 /** Joins two connections after an upgrade, such as to WebSocket, and streams bytes both ways. */
-export class Tunnel {
-  readonly #options: TunnelOptions;
+export class UpgradeTunnel {
+  readonly #options: UpgradeTunnelOptions;
   readonly #toClient: Way;
   readonly #toInstance: Way;
   #open = 2;
 
-  constructor(options: TunnelOptions) {
+  constructor(options: UpgradeTunnelOptions) {
     this.#options = options;
     const { client, instance, isWebSocket } = options;
     this.#toClient = new Way(instance, client, isWebSocket);
@@ -52,8 +57,8 @@ export class Tunnel {
       this.destroy();
       return;
     }
-    this.#toClient.close(closeFrame(serviceRestartCode, false));
-    this.#toInstance.close(closeFrame(serviceRestartCode, true));
+    this.#toClient.close(webSocketCloseFrame(serviceRestartCloseCode, false));
+    this.#toInstance.close(webSocketCloseFrame(serviceRestartCloseCode, true));
   }
 
   destroy(): void {
@@ -73,7 +78,7 @@ class Way {
   constructor(from: Socket, to: Socket, isWebSocket: boolean) {
     this.#from = from;
     this.#to = to;
-    this.#frames = isWebSocket ? new FrameBoundaryTracker(webSocketFrame) : undefined;
+    this.#frames = isWebSocket ? new FrameBoundaryTracker(readWebSocketPayloadLength) : undefined;
   }
 
   begin(): void {

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../network/calls/index.ts';
-import type { HeadReader } from '../../../network/http1/index.ts';
-import { gatewayField } from './headers.ts';
+import type { HttpHeadParser } from '../../../network/http1/index.ts';
+import { gatewayHeaderCodes } from './headers.ts';
 
 /** Maps a status to a verdict on the instance's health. A status below 500 is not a failure. */
 export function healthVerdictOfStatus(status: number): Verdict {
@@ -11,9 +11,9 @@ export function healthVerdictOfStatus(status: number): Verdict {
 /**
  * Parses Retry-After if it is in whole seconds. A date is not interpreted here, and is left to the client.
  */
-export function retryAfterMsOf(head: HeadReader): number | undefined {
+export function retryAfterMsOf(head: HttpHeadParser): number | undefined {
   for (let index = 0; index < head.fieldCount; index++) {
-    if (head.codeAt(index) !== gatewayField.retryAfter) continue;
+    if (head.codeAt(index) !== gatewayHeaderCodes.retryAfter) continue;
     const value = head.valueAt(index);
     return /^\d{1,9}$/.test(value) ? Number(value) * 1_000 : undefined;
   }

@@ -9,7 +9,7 @@ import {
   connectRawClient,
   startGatewayForPort,
   startRawInstance,
-  startRegistryWith,
+  startRegistryWithInstances,
   waitForText,
 } from '../testing/stage.ts';
 
@@ -76,7 +76,7 @@ it('closes the connection of a 500 response when the retry succeeds elsewhere', 
   const good = await startRawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 200 \r\ncontent-length: 2\r\n\r\nok'));
   });
-  const registry = await startRegistryWith('up', [bad.port, good.port]);
+  const registry = await startRegistryWithInstances('up', [bad.port, good.port]);
   const source = fixedConfigSource({ routes: [{ prefix: '/up', service: 'up' }] });
   const service = await startService(gatewayService(source), {
     host: nodeHost({ faultsAllowed: false }),

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { runFuzz } from './testing/fuzz.ts';
-import { RequestFuzz } from './testing/requests.ts';
-import { ResponseFuzz } from './testing/responses.ts';
+import { RequestFuzzer } from './testing/requests.ts';
+import { ResponseFuzzer } from './testing/responses.ts';
 
 const seed = seedOf(import.meta.url);
 const count = 300;
 
 it.each([
-  ['requests', RequestFuzz],
-  ['responses', ResponseFuzz],
+  ['requests', RequestFuzzer],
+  ['responses', ResponseFuzzer],
 ] as const)(`mutated %s, from seed ${seed}, never cause a misrouted response`, async (_, kind) => {
   const fuzz = await kind.start();
   expect(await runFuzz(fuzz, { seed, goesOn: (cases) => cases < count })).toBe(count);

@@ -1,8 +1,8 @@
 import { expect, inject, it } from 'vitest';
 import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { runFuzz } from './testing/fuzz.ts';
-import { RequestFuzz } from './testing/requests.ts';
-import { ResponseFuzz } from './testing/responses.ts';
+import { RequestFuzzer } from './testing/requests.ts';
+import { ResponseFuzzer } from './testing/responses.ts';
 
 const seed = seedOf(import.meta.url);
 /** The total duration of both fuzzers. */
@@ -10,8 +10,8 @@ const minutes = Number(process.env.HOLDFAST_SOAK_MINUTES ?? (inject('isFull') ? 
 const eachMs = (minutes * 60_000) / 2;
 
 it.each([
-  ['requests', RequestFuzz],
-  ['responses', ResponseFuzz],
+  ['requests', RequestFuzzer],
+  ['responses', ResponseFuzzer],
 ] as const)(
   `mutated %s for half of ${minutes} minutes, from seed ${seed} on`,
   async (_, kind) => {

@@ -4,9 +4,9 @@ import { request } from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { GrpcCall } from '../../../network/grpc/index.ts';
-import { textService } from '../../../network/grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../../network/grpc/testing/index.ts';
 import { createSigningKey, identityHeader, KeySet, TokenIssuer } from '../../../network/identity/index.ts';
-import { instance, startGatewayForPort } from '../testing/stage.ts';
+import { startGatewayForPort, startHttpInstance } from '../testing/stage.ts';
 import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
 import { grpcTestHost, type TextMessage } from './testing/subject.ts';
 
@@ -177,14 +177,14 @@ describe('gRPC through the gateway', () => {
     expect(await status('/test.Subject/Say?x')).toBe('12');
     expect(await status('/test.Subject/Say')).toBe('14');
     expect(logged.join('')).toContain('test.Subject/Say');
-    const other = textService('test.Other', [{ name: 'Say' }]);
+    const other = stringGrpcServiceDescriptor('test.Other', [{ name: 'Say' }]);
     const call = stage.client(service.address, other).say({ value: '' });
     await expect(call).rejects.toMatchObject({ code: 'unimplemented' });
   });
 
   it('rejects a missing or invalid token, and forwards the identity of a valid one', async () => {
     const keys = new KeySet([await createSigningKey()]);
-    const authen = await instance((_, response) => response.end(JSON.stringify(keys.publicKeys)));
+    const authen = await startHttpInstance((_, response) => response.end(JSON.stringify(keys.publicKeys)));
     let heard: GrpcCall['headers'] = {};
     const { port } = await stage.instance({
       async say(text, { headers }) {

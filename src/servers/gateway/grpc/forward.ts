@@ -4,16 +4,16 @@ import { isHttpsClient } from '../../../foundation/tls/index.ts';
 import { currentContext, type GrpcConnections, runInContext } from '../../../network/calls/index.ts';
 import type { ServerCall } from '../../../network/grpc/index.ts';
 import { identityHeader } from '../../../network/identity/index.ts';
-import { type ActiveGatewayConfig, leadsToService } from '../active-config.ts';
+import { type ActiveGatewayConfig, isServiceRouteMatch } from '../active-config.ts';
 import { admitGatewayRequest } from '../admission.ts';
 import type { RouteRules } from '../config/index.ts';
 import { balancingKeyOf } from '../core/client.ts';
-import { droppedFromRequests, requestHeadersDroppedWithToken } from '../forward/headers.ts';
+import { droppedRequestHeaders, requestHeadersDroppedWithToken } from '../forward/headers.ts';
 import { clientOriginFromHeaders } from '../forwarded.ts';
-import { badCredentials, type GatewayRefusal, noCredentials } from '../refusals.ts';
+import { type GatewayRefusal, invalidTokenRefusal, missingTokenRefusal } from '../refusals.ts';
 import { type AuthenticatedUser, parseBearerToken, shouldDropBearerToken } from '../users.ts';
-import { ForwardedCall } from './forwarded-call.ts';
-import { requestFields } from './headers.ts';
+import { ForwardedGrpcCall } from './forwarded-call.ts';
+import { forwardedGrpcRequestHeaders } from './headers.ts';
 
 /** Matches only `/package.Service/Method`, so that an ambiguous path is never routed. */
 const procedurePath = /^\/\w[\w.]*\/\w+$/;
@@ -29,7 +29,7 @@ export async function forwardGrpc(
 ): Promise<void> {
   const path = client.headers[':path'] ?? '';
   const found = procedurePath.test(path) ? activeConfig.table.find('POST', path) : undefined;
-  if (found === undefined || !leadsToService(found) || found.route.transaction !== undefined) {
+  if (found === undefined || !isServiceRouteMatch(found) || found.route.transaction !== undefined) {
     client.fail(new HoldfastError('unimplemented', `No route leads to ${path.slice(0, 200)}.`));
     return;
   }
@@ -52,11 +52,11 @@ async function userOf(
   if (auth === 'none' || options.isLab) return undefined;
   if (headers.authorization === undefined) {
     if (auth === 'optional') return undefined;
-    throw errorOf(noCredentials);
+    throw errorOf(missingTokenRefusal);
   }
   const known = must(users, 'users where a route asks for them');
   const user = await known.recognise(parseBearerToken(headers.authorization), service);
-  if (user === null) throw errorOf(badCredentials);
+  if (user === null) throw errorOf(invalidTokenRefusal);
   return user;
 }
 
@@ -86,12 +86,14 @@ function passOn(
   const admitted = admitGatewayRequest(activeConfig, route, who, known);
   if (typeof admitted !== 'string') throw errorOf(admitted);
   const context = must(currentContext(), 'the context of a call');
-  const dropped = shouldDropBearerToken(route, user) ? requestHeadersDroppedWithToken : droppedFromRequests;
-  const fields = requestFields(headers, client.rawHeaders, dropped);
+  const dropped = shouldDropBearerToken(route, user)
+    ? requestHeadersDroppedWithToken
+    : droppedRequestHeaders;
+  const fields = forwardedGrpcRequestHeaders(headers, client.rawHeaders, dropped);
   for (const line of origin.lines.trimEnd().split('\r\n')) fields.push(...line.split(/: (.*)/s, 2));
   if (user !== undefined) fields.push(identityHeader, user.pass);
   if (isLab && headers['x-user'] !== undefined) fields.push('x-user', String(headers['x-user']));
-  const forwarded = new ForwardedCall(client, {
+  const forwarded = new ForwardedGrpcCall(client, {
     context,
     connections,
     path,

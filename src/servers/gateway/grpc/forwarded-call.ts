@@ -16,12 +16,12 @@ import {
   type Upstream,
 } from '../../../network/calls/index.ts';
 import { type ClientCall, formatTimeout, type ServerCall, uncut } from '../../../network/grpc/index.ts';
-import { notRepeatableError } from '../forward/attempt.ts';
+import { bodyNotReplayableError } from '../forward/attempt.ts';
 import { limits } from '../limits.ts';
-import { responseHeaders } from './headers.ts';
+import { forwardedGrpcResponseHeaders } from './headers.ts';
 import { MessageSizeChecker } from './message-sizes.ts';
 
-export interface ForwardedCallOptions {
+export interface ForwardedGrpcCallOptions {
   readonly context: CallContext;
   readonly connections: GrpcConnections;
   readonly path: string;
@@ -47,9 +47,9 @@ export interface ForwardedCallOptions {
  * only if it provably did not reach the first. Invariant: sent bytes are kept until the response begins or
  * they exceed the limit.
  */
-export class ForwardedCall extends Exchange {
+export class ForwardedGrpcCall extends Exchange {
   readonly #client: ServerCall;
-  readonly #options: ForwardedCallOptions;
+  readonly #options: ForwardedGrpcCallOptions;
   readonly #sizes: MessageSizeChecker;
   #cancel = (): void => {};
   #attempt: ClientCall | undefined;
@@ -58,7 +58,7 @@ export class ForwardedCall extends Exchange {
   /** The client has sent all of its messages. */
   #isComplete = false;
 
-  constructor(client: ServerCall, options: ForwardedCallOptions) {
+  constructor(client: ServerCall, options: ForwardedGrpcCallOptions) {
     super();
     this.#client = client;
     this.#options = options;
@@ -97,7 +97,7 @@ export class ForwardedCall extends Exchange {
   }
 
   override send(target: Target): Sending {
-    if (this.#keptBytes > limits.repeatedBodyBytesMax) throw notRepeatableError();
+    if (this.#keptBytes > limits.repeatedBodyBytesMax) throw bodyNotReplayableError();
     const { connections, path, attemptBegins } = this.#options;
     const { stream } = this.#client;
     attemptBegins(target.instance);
@@ -106,13 +106,13 @@ export class ForwardedCall extends Exchange {
       header: (headers: IncomingHttpHeaders, raw?: readonly string[]) => {
         target.committed();
         this.#kept = [];
-        this.#client.begin({ ':status': 200, ...responseHeaders(headers, raw) });
+        this.#client.begin({ ':status': 200, ...forwardedGrpcResponseHeaders(headers, raw) });
       },
       message: (bytes: Buffer) => {
         if (!stream.write(bytes)) attempt.setReading(false);
       },
       ended: (error: HoldfastError | undefined, trailers: IncomingHttpHeaders, raw?: readonly string[]) =>
-        this.#ended(target, error, responseHeaders(trailers, raw)),
+        this.#ended(target, error, forwardedGrpcResponseHeaders(trailers, raw)),
     };
     const attempt = connection.call(path, this.#fieldsFor(target), sink, uncut);
     this.#attempt = attempt;

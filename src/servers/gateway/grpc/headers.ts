@@ -1,12 +1,12 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 import { previousAttemptsHeader } from '../../../network/calls/index.ts';
-import { fieldNames, responseHeadersDroppedWhenReframed } from '../forward/headers.ts';
+import { gatewayHeaderNameTable, responseHeadersDroppedWhenReframed } from '../forward/headers.ts';
 
 /** Headers that the gateway rewrites for each hop and attempt, besides those it always drops. */
 const writtenAnew = new Set(['content-length', 'grpc-timeout', previousAttemptsHeader]);
 
 /** Returns the request headers to forward, as a flat list of names and values. */
-export function requestFields(
+export function forwardedGrpcRequestHeaders(
   headers: IncomingHttpHeaders,
   raw: readonly string[],
   dropped: Uint8Array,
@@ -20,7 +20,7 @@ export function requestFields(
 }
 
 /** Returns the response headers or trailers to forward to the client. */
-export function responseHeaders(
+export function forwardedGrpcResponseHeaders(
   headers: IncomingHttpHeaders,
   raw: readonly string[] = [],
 ): OutgoingHttpHeaders {
@@ -41,5 +41,5 @@ function apart(name: string, value: string | string[], raw: readonly string[]): 
 
 /** HTTP/2 pseudo-headers, which begin with a colon, are dropped too. */
 function isDropped(name: string, dropped: Uint8Array): boolean {
-  return name.startsWith(':') || dropped[fieldNames.codeOf(name, 0, name.length)] === 1;
+  return name.startsWith(':') || dropped[gatewayHeaderNameTable.codeOf(name, 0, name.length)] === 1;
 }

@@ -4,7 +4,7 @@ import { type ServiceUnderTest, startUnderTest } from '../../../application/serv
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createCalls, fixedDiscovery, instanceAt } from '../../../network/calls/index.ts';
 import { grpcService, Health, ServerReflection } from '../../../network/grpc/index.ts';
-import { textService } from '../../../network/grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../../network/grpc/testing/index.ts';
 import { fixedConfigSource } from '../config/index.ts';
 import { gatewayService } from '../service.ts';
 import { addCleanup } from '../testing/stage.ts';
@@ -25,7 +25,7 @@ async function reflected({ service }: ServiceUnderTest) {
 }
 
 it('reflection lists Health, and a gateway forwards reflection only if it has a route for it', async () => {
-  const desc = textService('test.Echo', [{ name: 'Say' }]);
+  const desc = stringGrpcServiceDescriptor('test.Echo', [{ name: 'Say' }]);
   // The file has the same name as the one that defines Health.
   desc.file.proto.name = 'health.proto';
   const service = await startUnderTest({ grpc: () => [grpcService(desc, { say: () => ({}) } as never)] });

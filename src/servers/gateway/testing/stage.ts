@@ -22,7 +22,9 @@ export function addCleanup(cleanup: () => unknown): void {
 }
 
 /** An instance of a service behind the gateway, on node:http. Returns its port. */
-export async function instance(answer: RequestListener): Promise<{ port: number; server: Server }> {
+export async function startHttpInstance(
+  answer: RequestListener,
+): Promise<{ port: number; server: Server }> {
   const server = createServer({ keepAliveTimeout: 60_000 }, answer).listen(0, '127.0.0.1');
   await once(server, 'listening');
   addCleanup(() => {
@@ -87,7 +89,10 @@ export async function waitForText(connection: RawConnection, text: string): Prom
 }
 
 /** A registry that lists instances of this service at these ports, and nothing else. Returns its address. */
-export async function startRegistryWith(service: string, ports: readonly number[]): Promise<string> {
+export async function startRegistryWithInstances(
+  service: string,
+  ports: readonly number[],
+): Promise<string> {
   const registry = await startService(registryService({ warmingMs: 0 }), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },

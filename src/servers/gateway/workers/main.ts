@@ -2,7 +2,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { startService } from '../../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
 import { must } from '../../../foundation/std/index.ts';
-import { openGatewaySource } from '../config/index.ts';
+import { openGatewayConfigSource } from '../config/index.ts';
 import { gatewayService } from '../service.ts';
 import type { GatewayWorkerConfig } from './workers.ts';
 
@@ -12,7 +12,7 @@ const channel = must(parentPort, 'channel to the first worker');
 
 const instance = `${process.env.HOLDFAST_INSTANCE ?? 'gateway'}.${number}`;
 const service = await startService(
-  gatewayService(await openGatewaySource(process.env), { sharing, isFurtherWorker: true }),
+  gatewayService(await openGatewayConfigSource(process.env), { sharing, isFurtherWorker: true }),
   {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
     env: { ...process.env, PORT: String(port), HOLDFAST_INSTANCE: instance },

@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
-export interface PortSharing {
+export interface PortSharingSettings {
   /** The number of workers, which is 1 for a single-threaded gateway. */
   readonly workers: number;
   readonly port: number;
@@ -13,7 +13,9 @@ export interface PortSharing {
  * How many workers the environment configures, on which port, and whether other gateways listen there as
  * well, so that one can be replaced without a gap. Throws `invalid_argument`.
  */
-export function readPortSharing(variables: Readonly<Record<string, string | undefined>>): PortSharing {
+export function readPortSharingSettings(
+  variables: Readonly<Record<string, string | undefined>>,
+): PortSharingSettings {
   const text = variables.HOLDFAST_WORKERS?.trim() || '1';
   const count = Number(text);
   if (!/^\d+$/.test(text) || count < 1 || count > limits.workersMax) {

@@ -5,19 +5,19 @@ import { describe, expect, it } from 'vitest';
 import { freePort, ServiceProcess } from '../../../application/service/testing/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
-import { addCleanup, instance, startRegistryWith } from '../testing/stage.ts';
-import { readPortSharing } from './port-sharing.ts';
+import { addCleanup, startHttpInstance, startRegistryWithInstances } from '../testing/stage.ts';
+import { readPortSharingSettings } from './port-sharing.ts';
 import { createCrossWorkerState } from './sharing.ts';
 import { GatewayWorkerPool } from './workers.ts';
 
 /** Starts a gateway process with three workers in front of one service. */
 async function threeWorkers(route: object): Promise<ServiceProcess> {
-  const { port } = await instance((_, response) => setTimeout(() => response.end('{}'), 5));
+  const { port } = await startHttpInstance((_, response) => setTimeout(() => response.end('{}'), 5));
   const gateway = new ServiceProcess('src/servers/gateway/main.ts', {
     port: await freePort(),
     env: {
       HOLDFAST_WORKERS: '3',
-      HOLDFAST_REGISTRY: await startRegistryWith('up', [port]),
+      HOLDFAST_REGISTRY: await startRegistryWithInstances('up', [port]),
       HOLDFAST_ROUTES: JSON.stringify([{ prefix: '/up', service: 'up', ...route }]),
     },
   });
@@ -110,11 +110,13 @@ describe('gateway workers', { timeout: 60_000 }, () => {
   });
 
   it('a new gateway takes over a shared port without losing a request', async () => {
-    const { port: upstream } = await instance((_, response) => setTimeout(() => response.end('{}'), 5));
+    const { port: upstream } = await startHttpInstance((_, response) =>
+      setTimeout(() => response.end('{}'), 5),
+    );
     const port = await freePort();
     const env = {
       HOLDFAST_SHARE_PORT: 'on',
-      HOLDFAST_REGISTRY: await startRegistryWith('up', [upstream]),
+      HOLDFAST_REGISTRY: await startRegistryWithInstances('up', [upstream]),
       HOLDFAST_ROUTES: JSON.stringify([{ prefix: '/up', service: 'up', rateLimit: false }]),
     };
     let serving = await new ServiceProcess('src/servers/gateway/main.ts', { port, env }).start();
@@ -155,6 +157,6 @@ describe('gateway workers', { timeout: 60_000 }, () => {
     [{ HOLDFAST_WORKERS: '2', PORT: '0' }, 'Several workers need a port'],
     [{ HOLDFAST_SHARE_PORT: 'yes' }, 'HOLDFAST_SHARE_PORT must be on or off'],
   ])('rejects the invalid environment %j', (variables, message) => {
-    expect(() => readPortSharing(variables)).toThrow(message);
+    expect(() => readPortSharingSettings(variables)).toThrow(message);
   });
 });

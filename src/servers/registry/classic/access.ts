@@ -3,7 +3,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { canonicalHost, isHostInList, isLoopbackHost } from './addresses.ts';
 import { limits } from './limits.ts';
 
-export interface AccessOptions {
+export interface KeylessRegistrationOptions {
   /** The value of `AUTH`, which is `lab` or unset. */
   readonly auth: string | undefined;
   /** `REGISTER_ALLOW`: a comma-separated list of hosts, addresses and CIDRs. */
@@ -25,7 +25,7 @@ export class KeylessRegistrationPolicy {
   /**
    * Throws `invalid_argument` for an invalid variable, and `failed_precondition` for lab mode off loopback.
    */
-  constructor({ auth, allow, listensOn }: AccessOptions) {
+  constructor({ auth, allow, listensOn }: KeylessRegistrationOptions) {
     this.isLab = parseAuth(auth);
     const entries = (allow ?? '').split(',').map((entry) => entry.trim());
     const named = entries.filter((entry) => entry !== '');

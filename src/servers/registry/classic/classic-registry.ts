@@ -9,24 +9,24 @@ import {
   type RegistryStore,
   limits as registryLimits,
 } from '../../../network/registry/index.ts';
-import type { Enrolment, EnrolmentStore, StorageFailure } from './enrolments.ts';
+import type { RegistrationStore, StorageFailure, StoredRegistration } from './enrolments.ts';
 import { limits } from './limits.ts';
 import { SerialTaskQueue } from './one-at-a-time.ts';
 import {
-  describeListingRefusal,
-  findListing,
-  isProbedListing,
-  listProbedInstance,
+  describeRegistrationRefusal,
+  findRegisteredInstance,
+  isRegisteredByProbing,
+  registerProbedInstance,
   unreadableStoreResult,
 } from './probed-listing.ts';
-import { ProbeDriver, type ProbingResult } from './probing.ts';
-import { mayBeClassicRegistrationId, type Registration } from './registration.ts';
+import { HealthProbeDriver, type HealthProbeEffect } from './probing.ts';
+import { mayBeProbedInstanceId, type Registration } from './registration.ts';
 
-export interface ClassicRegistryOptions {
+export interface ProbedInstanceRegistryOptions {
   readonly host: Host;
   readonly log: Logger;
   readonly store: RegistryStore;
-  readonly enrolments: EnrolmentStore;
+  readonly enrolments: RegistrationStore;
   /** How often the stored registrations are read again; `limits.refreshMs` by default. */
   readonly refreshMs?: number | undefined;
 }
@@ -42,7 +42,7 @@ export type RegisterOutcome =
   | StorageFailure;
 
 interface Enrolled {
-  readonly enrolment: Enrolment;
+  readonly enrolment: StoredRegistration;
   /**
    * The incarnation of its current or next listing. If undefined, a new one is created, unless another
    * registry lists it.
@@ -58,38 +58,38 @@ interface Enrolled {
  * any that reaches the instance keeps it listed. A removed incarnation never returns, so each listing after a
  * removal needs a new one. If another registry has listed one meanwhile, it is adopted.
  */
-export class ClassicRegistry {
+export class ProbedInstanceRegistry {
   readonly #host: Host;
   readonly #log: Logger;
   readonly #store: RegistryStore;
-  readonly #enrolments: EnrolmentStore;
+  readonly #enrolments: RegistrationStore;
   readonly #refreshMs: number;
-  readonly #probing: ProbeDriver;
+  readonly #probing: HealthProbeDriver;
   readonly #enrolled = new Map<string, Enrolled>();
   /** Serialises registrations, removals and refreshes, so that none sees another half done. */
   readonly #changes = new SerialTaskQueue(limits.changesWaitingMax);
   /** Rejected enrolments that may have been stored anyway, oldest first. The next refresh removes them. */
-  readonly #rollbacks: Enrolment[] = [];
+  readonly #rollbacks: StoredRegistration[] = [];
   #refreshTimer: Timer | undefined;
   /** The enrolments could not be read the last time. */
   #isBehind = false;
   #isClosed = false;
 
-  private constructor({ host, log, store, enrolments, refreshMs }: ClassicRegistryOptions) {
+  private constructor({ host, log, store, enrolments, refreshMs }: ProbedInstanceRegistryOptions) {
     this.#host = host;
     this.#log = log;
     this.#store = store;
     this.#enrolments = enrolments;
     this.#refreshMs = refreshMs ?? limits.refreshMs;
-    this.#probing = new ProbeDriver(host, (result) => {
+    this.#probing = new HealthProbeDriver(host, (result) => {
       if (result.type === 'report') this.#log.warn({ error: reportText(result.report) });
       else void this.#apply(result);
     });
   }
 
   /** Resumes probing the stored enrolments. Each is listed once a probe succeeds. */
-  static async start(options: ClassicRegistryOptions): Promise<ClassicRegistry> {
-    const classic = new ClassicRegistry(options);
+  static async start(options: ProbedInstanceRegistryOptions): Promise<ProbedInstanceRegistry> {
+    const classic = new ProbedInstanceRegistry(options);
     await classic.#refresh();
     const { size } = classic.#enrolled;
     if (size > 0) options.log.info('probing what was registered earlier', { instances: size });
@@ -114,7 +114,7 @@ export class ClassicRegistry {
    */
   async end(service: string, id: string, incarnation: string): Promise<boolean | StorageFailure> {
     // An unknown id may still be a classic registration that another registry stored a moment ago.
-    if (!this.#enrolled.has(id) && !mayBeClassicRegistrationId(service, id)) return false;
+    if (!this.#enrolled.has(id) && !mayBeProbedInstanceId(service, id)) return false;
     const ended = this.#changes.run(() => this.#end(service, id, incarnation));
     return (await ended) ?? { result: 'failed', noRoom: false, why: 'too many changes wait' };
   }
@@ -139,7 +139,7 @@ export class ClassicRegistry {
       await this.#undo(enrolment, before);
       return outcome.result === 'unavailable'
         ? outcome
-        : { result: 'refused', why: describeListingRefusal(outcome) };
+        : { result: 'refused', why: describeRegistrationRefusal(outcome) };
     }
     this.#enrolled.set(id, enrolled);
     this.#probing.start(id, { host, port }, true);
@@ -148,7 +148,7 @@ export class ClassicRegistry {
     return { result: 'registered' };
   }
 
-  async #undo(enrolment: Enrolment, before: Enrolment | undefined): Promise<void> {
+  async #undo(enrolment: StoredRegistration, before: StoredRegistration | undefined): Promise<void> {
     const undone =
       before === undefined ? await this.#enrolments.remove(enrolment) : await this.#enrolments.add(before);
     if (undone.result !== 'failed') return;
@@ -161,7 +161,7 @@ export class ClassicRegistry {
    * Schedules the removal of a rejected registration that may have been stored. None is needed if it would
    * only have replaced `before`, which is equivalent.
    */
-  #rollBackLater(enrolment: Enrolment, before: Enrolment | undefined): void {
+  #rollBackLater(enrolment: StoredRegistration, before: StoredRegistration | undefined): void {
     if (before === undefined) this.#rollbacks.push(enrolment);
     if (this.#rollbacks.length > limits.rollbacksMax) this.#rollbacks.shift();
   }
@@ -171,7 +171,7 @@ export class ClassicRegistry {
     if (unread !== undefined) return unread;
     const enrolled = this.#enrolled.get(id);
     if (enrolled?.enrolment.service !== service) return false;
-    const listed = await findListing(this.#store, enrolled.enrolment);
+    const listed = await findRegisteredInstance(this.#store, enrolled.enrolment);
     if (listed === unreadableStoreResult)
       return { result: 'failed', noRoom: false, why: 'the list cannot be read' };
     if (listed !== undefined && listed.incarnation !== incarnation) return false;
@@ -187,7 +187,7 @@ export class ClassicRegistry {
     this.#probing.stop(id);
   }
 
-  async #apply(result: Exclude<ProbingResult, { readonly type: 'report' }>): Promise<void> {
+  async #apply(result: Exclude<HealthProbeEffect, { readonly type: 'report' }>): Promise<void> {
     const enrolled = this.#enrolled.get(result.id);
     if (enrolled === undefined) return;
     try {
@@ -219,12 +219,12 @@ export class ClassicRegistry {
     if (outcome.result === 'unavailable' || !this.#isCurrent(enrolled)) return;
     if (outcome.result === 'listed' || adopt(enrolled, outcome)) this.#setStanding(enrolled, 'listed');
     else if (outcome.result === 'fenced' && outcome.by !== undefined) {
-      await this.#giveUp(enrolled, describeListingRefusal(outcome));
+      await this.#giveUp(enrolled, describeRegistrationRefusal(outcome));
     } else {
       // The instance was removed through another registry, or the store is full. The next successful probe
       // retries.
       enrolled.incarnation = undefined;
-      this.#setStanding(enrolled, 'refused', describeListingRefusal(outcome));
+      this.#setStanding(enrolled, 'refused', describeRegistrationRefusal(outcome));
     }
   }
 
@@ -235,11 +235,11 @@ export class ClassicRegistry {
   async #chooseIncarnation(enrolled: Enrolled): Promise<boolean> {
     const { enrolment } = enrolled;
     await this.#changes.run(() => this.#refresh());
-    const listed = await findListing(this.#store, enrolment);
+    const listed = await findRegisteredInstance(this.#store, enrolment);
     if (listed === unreadableStoreResult || !this.#isCurrent(enrolled)) return false;
     // The instance has failed its probes again in the meantime.
     if (!this.#probing.isListed(enrolment.id)) return false;
-    const isOurs = listed !== undefined && isProbedListing(listed, enrolment);
+    const isOurs = listed !== undefined && isRegisteredByProbing(listed, enrolment);
     enrolled.incarnation = isOurs ? listed.incarnation : newIncarnation(this.#host);
     return true;
   }
@@ -323,7 +323,7 @@ export class ClassicRegistry {
   }
 
   #put({ enrolment, incarnation }: Enrolled): Promise<PutOutcome> {
-    return listProbedInstance(this.#store, enrolment, incarnation ?? enrolment.incarnation);
+    return registerProbedInstance(this.#store, enrolment, incarnation ?? enrolment.incarnation);
   }
 }
 
@@ -337,7 +337,7 @@ function reportText(report: ProbingReport): string {
 /** Adopts the incarnation under which another registry has listed the same instance. */
 function adopt(enrolled: Enrolled, outcome: PutOutcome): boolean {
   if (outcome.result !== 'fenced' || outcome.by === undefined) return false;
-  if (!isProbedListing(outcome.by, enrolled.enrolment)) return false;
+  if (!isRegisteredByProbing(outcome.by, enrolled.enrolment)) return false;
   enrolled.incarnation = outcome.by.incarnation;
   return true;
 }

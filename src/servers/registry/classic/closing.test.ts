@@ -2,18 +2,20 @@ import { expect, it } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { EmbeddedStore, type PutOutcome } from '../../../network/registry/index.ts';
 import { testHost } from '../testing/registry-under-test.ts';
-import { ClassicRegistry } from './classic-registry.ts';
-import type { Enrolment, RemovalOutcome } from './enrolments.ts';
-import { LocalEnrolments } from './local-enrolments.ts';
+import { ProbedInstanceRegistry } from './classic-registry.ts';
+import type { RemoveRegistrationOutcome, StoredRegistration } from './enrolments.ts';
+import { LocalRegistrationStore } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
 
 /** An enrolment store whose removals block until the test releases them. */
-class SlowEnrolments extends LocalEnrolments {
+class SlowEnrolments extends LocalRegistrationStore {
   readonly asked = Promise.withResolvers<void>();
   readonly answer = Promise.withResolvers<void>();
 
-  override async remove(enrolment: Pick<Enrolment, 'id' | 'incarnation'>): Promise<RemovalOutcome> {
+  override async remove(
+    enrolment: Pick<StoredRegistration, 'id' | 'incarnation'>,
+  ): Promise<RemoveRegistrationOutcome> {
     this.asked.resolve();
     await this.answer.promise;
     return super.remove(enrolment);
@@ -24,7 +26,7 @@ it('ClassicRegistry.close waits for a pending enrolment removal', async () => {
   const store = new EmbeddedStore({ host: testHost, warmingMs: 0 });
   const enrolments = new SlowEnrolments();
   const log = createLogger({ format: 'text', level: 'info', write: () => {} });
-  const classic = await ClassicRegistry.start({ host: testHost, log, store, enrolments });
+  const classic = await ProbedInstanceRegistry.start({ host: testHost, log, store, enrolments });
   const server = await ProbedServer.start();
   const { service, id, ...given } = parseRegistration({ host: server.host, type: 'authen' });
   expect(await classic.register({ service, id, ...given })).toEqual({ result: 'registered' });

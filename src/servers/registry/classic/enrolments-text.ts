@@ -8,7 +8,7 @@ import {
   limits as registryLimits,
   serviceName,
 } from '../../../network/registry/index.ts';
-import type { Enrolment } from './enrolments.ts';
+import type { StoredRegistration } from './enrolments.ts';
 
 /**
  * The enrolments file is JSON with a version and a checksum, in one canonical form. A single changed byte
@@ -16,7 +16,7 @@ import type { Enrolment } from './enrolments.ts';
  */
 const version = 1;
 
-export const enrolmentShape = z.object({
+export const storedRegistrationSchema = z.object({
   service: serviceName,
   id: instanceId,
   host: putBody.shape.host,
@@ -27,10 +27,10 @@ export const enrolmentShape = z.object({
 const shape = z.object({
   version: z.literal(version),
   sha256: z.string(),
-  enrolments: z.array(enrolmentShape).max(registryLimits.enrolmentsMax),
+  enrolments: z.array(storedRegistrationSchema).max(registryLimits.enrolmentsMax),
 });
 
-export function encodeEnrolments(enrolments: readonly Enrolment[]): string {
+export function encodeStoredRegistrations(enrolments: readonly StoredRegistration[]): string {
   const plain = enrolments.map(({ service, id, host, port, incarnation: life }) => {
     return { service, id, host, port, incarnation: life };
   });
@@ -38,10 +38,10 @@ export function encodeEnrolments(enrolments: readonly Enrolment[]): string {
   return `${JSON.stringify({ version, sha256, enrolments: plain }, undefined, 1)}\n`;
 }
 
-/** Undefined for anything that `encodeEnrolments` did not write. */
-export function decodeEnrolments(text: string): readonly Enrolment[] | undefined {
+/** Undefined for anything that `encodeStoredRegistrations` did not write. */
+export function decodeStoredRegistrations(text: string): readonly StoredRegistration[] | undefined {
   const parsed = shape.safeParse(jsonOrUndefined(text));
   if (!parsed.success) return undefined;
   const { enrolments } = parsed.data;
-  return encodeEnrolments(enrolments) === text ? enrolments : undefined;
+  return encodeStoredRegistrations(enrolments) === text ? enrolments : undefined;
 }

@@ -2,18 +2,18 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { limits, RedisStore, redisAddress } from '../../../network/registry/index.ts';
 import {
   connectToRedis,
-  openStore,
+  openTestRedisStore,
   redisPort,
   removeKeys,
   uniqueKeyPrefix,
 } from '../testing/redis-under-test.ts';
 import { testHost } from '../testing/registry-under-test.ts';
-import { RedisEnrolments } from './redis-enrolments.ts';
+import { RedisRegistrationStore } from './redis-enrolments.ts';
 import {
-  checkEnrolmentLimit,
-  enrolmentsAcceptance,
-  storedEnrolments,
-  testEnrolment,
+  checkRegistrationLimit,
+  listStoredRegistrations,
+  registrationStoreAcceptance,
+  testRegistration,
 } from './testing/enrolments-acceptance.ts';
 import { FaultyRedisProxy } from './testing/redis-between.ts';
 
@@ -28,13 +28,13 @@ beforeAll(async () => {
 
 afterAll(() => tests?.destroy());
 
-enrolmentsAcceptance('in Redis', async () => {
+registrationStoreAcceptance('in Redis', async () => {
   const prefix = uniqueKeyPrefix();
-  const stores = [await openStore(prefix)];
+  const stores = [await openTestRedisStore(prefix)];
   const reopen = async () => {
-    const store = await openStore(prefix);
+    const store = await openTestRedisStore(prefix);
     stores.push(store);
-    return new RedisEnrolments(store, nothingLost);
+    return new RedisRegistrationStore(store, nothingLost);
   };
   const close = async () => {
     for (const store of stores) store.close();
@@ -58,24 +58,24 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     prefix = '';
   });
 
-  async function open(url?: string): Promise<RedisEnrolments> {
+  async function open(url?: string): Promise<RedisRegistrationStore> {
     if (prefix === '') prefix = uniqueKeyPrefix();
-    const store = await openStore(prefix, url);
+    const store = await openTestRedisStore(prefix, url);
     stores.push(store);
-    return new RedisEnrolments(store, (putBack) => lost.push(putBack));
+    return new RedisRegistrationStore(store, (putBack) => lost.push(putBack));
   }
 
   /** Opens a store that reaches Redis through a fault-injecting proxy. */
-  async function openThrough(): Promise<readonly [RedisEnrolments, FaultyRedisProxy]> {
+  async function openThrough(): Promise<readonly [RedisRegistrationStore, FaultyRedisProxy]> {
     between = await FaultyRedisProxy.start(redisPort);
     return [await open(between.url), between];
   }
 
-  const idsKept = async (enrolments: RedisEnrolments): Promise<readonly number[]> =>
-    (await storedEnrolments({ enrolments, settle })).map(({ port }) => port);
+  const idsKept = async (enrolments: RedisRegistrationStore): Promise<readonly number[]> =>
+    (await listStoredRegistrations({ enrolments, settle })).map(({ port }) => port);
 
   it('refuses enrolments beyond enrolmentsMax', async () => {
-    await checkEnrolmentLimit({ enrolments: await open(), settle });
+    await checkRegistrationLimit({ enrolments: await open(), settle });
   });
 
   it('enforces one limit across registries that add concurrently', async () => {
@@ -83,7 +83,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     const { enrolmentsMax } = limits;
     const outcomes = await Promise.all(
       Array.from({ length: enrolmentsMax + 20 }, (_, index) =>
-        both[index % 2]?.add(testEnrolment(1 + index)),
+        both[index % 2]?.add(testRegistration(1 + index)),
       ),
     );
     expect(outcomes.filter((outcome) => outcome?.result === 'added')).toHaveLength(enrolmentsMax);
@@ -93,20 +93,20 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
 
   it('makes an enrolment immediately visible and removable at every registry', async () => {
     const [one, other] = [await open(), await open()];
-    await one.add(testEnrolment(1));
-    expect(await storedEnrolments({ enrolments: other, settle })).toEqual([testEnrolment(1)]);
-    await other.add(testEnrolment(1, 'i2'));
-    expect(await one.remove(testEnrolment(1))).toEqual({ result: 'absent' });
-    expect(await one.remove(testEnrolment(1, 'i2'))).toEqual({ result: 'removed' });
+    await one.add(testRegistration(1));
+    expect(await listStoredRegistrations({ enrolments: other, settle })).toEqual([testRegistration(1)]);
+    await other.add(testRegistration(1, 'i2'));
+    expect(await one.remove(testRegistration(1))).toEqual({ result: 'absent' });
+    expect(await one.remove(testRegistration(1, 'i2'))).toEqual({ result: 'removed' });
     expect(await idsKept(other)).toEqual([]);
   });
 
   it('times out when Redis does not respond, and reports that the outcome is unknown', async () => {
     const [enrolments, way] = await openThrough();
-    await enrolments.add(testEnrolment(1));
+    await enrolments.add(testRegistration(1));
     way.loseAnswers();
     const startMs = performance.now();
-    expect(await enrolments.add(testEnrolment(2))).toEqual({
+    expect(await enrolments.add(testRegistration(2))).toEqual({
       result: 'failed',
       noRoom: false,
       isUnsure: true,
@@ -115,8 +115,8 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(performance.now() - startMs).toBeLessThan(limits.storeCommandMs + 1_000);
     // After the timeout, further commands fail without being sent.
     for (const outcome of await Promise.all([
-      enrolments.add(testEnrolment(3)),
-      enrolments.remove(testEnrolment(1)),
+      enrolments.add(testRegistration(3)),
+      enrolments.remove(testRegistration(1)),
       enrolments.list(),
     ])) {
       expect(outcome).toEqual({
@@ -136,9 +136,9 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     const address = redisAddress('redis://127.0.0.1:1', prefix);
     const store = new RedisStore({ host: testHost, address });
     stores.push(store);
-    const enrolments = new RedisEnrolments(store, nothingLost);
+    const enrolments = new RedisRegistrationStore(store, nothingLost);
     await vi.waitFor(async () =>
-      expect(await enrolments.add(testEnrolment(1))).toEqual({
+      expect(await enrolments.add(testRegistration(1))).toEqual({
         result: 'failed',
         noRoom: false,
         why: expect.stringMatching(/^Redis at 127\.0\.0\.1:1 cannot be used: .*ECONNREFUSED/),
@@ -149,24 +149,24 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
 
   it('restores the enrolments when a registry notices that Redis has lost them', async () => {
     const [one, other] = [await open(), await open()];
-    await one.add(testEnrolment(1));
-    await one.add(testEnrolment(2));
-    await one.remove(testEnrolment(2));
+    await one.add(testRegistration(1));
+    await one.add(testRegistration(2));
+    await one.remove(testRegistration(2));
     expect(await idsKept(other)).toEqual([1]);
     await tests.del(`${prefix}enrolments`);
-    expect(await other.add(testEnrolment(3))).toEqual({ result: 'added' });
+    expect(await other.add(testRegistration(3))).toEqual({ result: 'added' });
     expect(await idsKept(one)).toEqual([1, 3]);
     expect(lost).toEqual([1]);
     // A removed enrolment is not restored, even by a registry that still remembers it.
     await tests.del(`${prefix}enrolments`);
-    expect(await other.remove(testEnrolment(1))).toEqual({ result: 'removed' });
+    expect(await other.remove(testRegistration(1))).toEqual({ result: 'removed' });
     expect(await idsKept(one)).toEqual([3]);
   });
 
   it('reports damage when an entry in Redis is invalid', async () => {
     const enrolments = await open();
-    await enrolments.add(testEnrolment(1));
-    const damaged = JSON.stringify({ ...testEnrolment(2), host: 'http://evil.example' });
+    await enrolments.add(testRegistration(1));
+    const damaged = JSON.stringify({ ...testRegistration(2), host: 'http://evil.example' });
     await tests.hSet(`${prefix}enrolments`, 'authen@127.0.0.1:2', damaged);
     expect(await enrolments.list()).toEqual({
       result: 'failed',

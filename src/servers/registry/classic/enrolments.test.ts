@@ -5,24 +5,27 @@ import { describe, expect, it } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
 import { calm, createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
-import { enrolmentsFileName, LocalEnrolments } from './local-enrolments.ts';
+import { LocalRegistrationStore, registrationsFileName } from './local-enrolments.ts';
 import {
-  checkEnrolmentLimit,
-  enrolmentsAcceptance,
-  storedEnrolments,
-  testEnrolment,
+  checkRegistrationLimit,
+  listStoredRegistrations,
+  registrationStoreAcceptance,
+  testRegistration,
 } from './testing/enrolments-acceptance.ts';
 
 const host = nodeHost({ faultsAllowed: true });
 const settle = <T>(result: Promise<T>): Promise<T> => result;
 const noDamage = () => expect.unreachable('no file is damaged here');
 
-enrolmentsAcceptance('in memory', async () => ({ enrolments: new LocalEnrolments(), settle }));
+registrationStoreAcceptance('in memory', async () => ({
+  enrolments: new LocalRegistrationStore(),
+  settle,
+}));
 
-enrolmentsAcceptance('in a file', async () => {
+registrationStoreAcceptance('in a file', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-enrolments-'));
   const data = join(folder, 'made', 'when', 'needed');
-  const reopen = () => LocalEnrolments.open(host, data, noDamage);
+  const reopen = () => LocalRegistrationStore.open(host, data, noDamage);
   const close = () => rmSync(folder, { recursive: true, force: true });
   return { enrolments: await reopen(), reopen, settle, close };
 });
@@ -45,11 +48,11 @@ function settleIn(simulation: Simulation): <T>(result: Promise<T>) => Promise<T>
   };
 }
 
-enrolmentsAcceptance('in a file of a simulated disk', async () => {
+registrationStoreAcceptance('in a file of a simulated disk', async () => {
   const simulation = createSimulation({ seed: 7 });
   const simulated = simulation.host('registry');
   const run = settleIn(simulation);
-  const open = () => LocalEnrolments.open(simulated, '/var/data/registry', noDamage);
+  const open = () => LocalRegistrationStore.open(simulated, '/var/data/registry', noDamage);
   const reopen = () => {
     simulated.crash('power');
     simulated.restart();
@@ -60,7 +63,7 @@ enrolmentsAcceptance('in a file of a simulated disk', async () => {
 
 describe('enrolments in memory', () => {
   it('refuses enrolments beyond enrolmentsMax', async () => {
-    await checkEnrolmentLimit({ enrolments: new LocalEnrolments(), settle });
+    await checkRegistrationLimit({ enrolments: new LocalRegistrationStore(), settle });
   });
 });
 
@@ -73,7 +76,7 @@ describe('file enrolments under disk failures and power cuts', () => {
     const simulation = createSimulation({ seed, profile: { ...calm, disk } });
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
-    const open = () => run(LocalEnrolments.open(simulated, '/data', noDamage));
+    const open = () => run(LocalRegistrationStore.open(simulated, '/data', noDamage));
     let enrolments = await open();
     /**
      * The allowed states: one after an acknowledgement, and several after a failure with an unknown outcome.
@@ -81,7 +84,7 @@ describe('file enrolments under disk failures and power cuts', () => {
     let possible = [new Map<string, string>()];
     let failed = 0;
     for (let step = 0; step < 40; step++) {
-      const one = testEnrolment(1 + prng.below(4), `i${step}`);
+      const one = testRegistration(1 + prng.below(4), `i${step}`);
       const isPower = prng.chance(0.15);
       if (isPower) {
         simulated.crash('power');
@@ -90,7 +93,10 @@ describe('file enrolments under disk failures and power cuts', () => {
       }
       simulated.setDiskFull(prng.chance(0.2));
       const before = new Map(
-        (await storedEnrolments({ enrolments, settle: run })).map((each) => [each.id, each.incarnation]),
+        (await listStoredRegistrations({ enrolments, settle: run })).map((each) => [
+          each.id,
+          each.incarnation,
+        ]),
       );
       expect(possible).toContainEqual(before);
       const after = new Map(before).set(one.id, one.incarnation);
@@ -100,7 +106,7 @@ describe('file enrolments under disk failures and power cuts', () => {
         failed += 1;
         const mayTurnUp = outcome.why.includes('turn up again');
         possible = mayTurnUp ? [...possible, before, after] : [before];
-        const now = await storedEnrolments({ enrolments, settle: run });
+        const now = await listStoredRegistrations({ enrolments, settle: run });
         expect(new Map(now.map((each) => [each.id, each.incarnation]))).toEqual(before);
       }
       simulated.setDiskFull(false);
@@ -112,25 +118,25 @@ describe('file enrolments under disk failures and power cuts', () => {
     const simulation = createSimulation({ seed: 1 });
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
-    const enrolments = await run(LocalEnrolments.open(simulated, '/data', noDamage));
-    await run(enrolments.add(testEnrolment(1)));
+    const enrolments = await run(LocalRegistrationStore.open(simulated, '/data', noDamage));
+    await run(enrolments.add(testRegistration(1)));
     simulated.setDiskFull(true);
-    expect(await run(enrolments.add(testEnrolment(2)))).toEqual({
+    expect(await run(enrolments.add(testRegistration(2)))).toEqual({
       result: 'failed',
       noRoom: true,
-      why: `/data/${enrolmentsFileName} cannot be written: there is no disk space`,
+      why: `/data/${registrationsFileName} cannot be written: there is no disk space`,
     });
-    expect(await run(enrolments.remove(testEnrolment(1)))).toMatchObject({
+    expect(await run(enrolments.remove(testRegistration(1)))).toMatchObject({
       result: 'failed',
       noRoom: true,
     });
-    expect(await storedEnrolments({ enrolments, settle: run })).toEqual([testEnrolment(1)]);
+    expect(await listStoredRegistrations({ enrolments, settle: run })).toEqual([testRegistration(1)]);
     const names = await run(
       new Promise((resolve) => simulated.disk.list('/data', (outcome) => resolve(outcome))),
     );
-    expect(names).toEqual({ ok: true, value: [enrolmentsFileName] });
+    expect(names).toEqual({ ok: true, value: [registrationsFileName] });
     simulated.setDiskFull(false);
-    expect(await run(enrolments.add(testEnrolment(2)))).toEqual({ result: 'added' });
+    expect(await run(enrolments.add(testRegistration(2)))).toEqual({ result: 'added' });
   });
 });
 
@@ -138,7 +144,7 @@ describe('a corrupt enrolments file', () => {
   const withFolder = async (play: (folder: string, file: string) => Promise<void>): Promise<void> => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-enrolments-'));
     try {
-      await play(folder, join(folder, enrolmentsFileName));
+      await play(folder, join(folder, registrationsFileName));
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
@@ -146,8 +152,8 @@ describe('a corrupt enrolments file', () => {
 
   it('detects any bit flip, quarantines the file, and reports its name', async () => {
     await withFolder(async (folder, file) => {
-      const first = await LocalEnrolments.open(host, folder, noDamage);
-      await first.add(testEnrolment(1));
+      const first = await LocalRegistrationStore.open(host, folder, noDamage);
+      await first.add(testRegistration(1));
       const whole = readFileSync(file);
       const prng = new Prng(3);
       for (let round = 0; round < 60; round++) {
@@ -156,11 +162,13 @@ describe('a corrupt enrolments file', () => {
         damaged[at] = (damaged[at] ?? 0) ^ (1 << prng.below(8));
         writeFileSync(file, damaged);
         const reports: { file: string; keptAs: string }[] = [];
-        const enrolments = await LocalEnrolments.open(host, folder, (report) => reports.push(report));
-        expect(await storedEnrolments({ enrolments, settle }), `byte ${at}`).toEqual([]);
+        const enrolments = await LocalRegistrationStore.open(host, folder, (report) =>
+          reports.push(report),
+        );
+        expect(await listStoredRegistrations({ enrolments, settle }), `byte ${at}`).toEqual([]);
         expect(reports).toEqual([{ file, keptAs: expect.stringContaining(`${file}.damaged-`) }]);
         expect(readFileSync(reports[0]?.keptAs ?? '')).toEqual(damaged);
-        expect(readdirSync(folder)).not.toContain(enrolmentsFileName);
+        expect(readdirSync(folder)).not.toContain(registrationsFileName);
       }
     });
   });
@@ -177,15 +185,15 @@ describe('a corrupt enrolments file', () => {
     ['other JSON', () => Buffer.from('{"version":1}')],
   ])('detects a file that is %s, and keeps accepting registrations', async (_, damage) => {
     await withFolder(async (folder, file) => {
-      const first = await LocalEnrolments.open(host, folder, noDamage);
-      await first.add(testEnrolment(1));
+      const first = await LocalRegistrationStore.open(host, folder, noDamage);
+      await first.add(testRegistration(1));
       writeFileSync(file, damage(readFileSync(file)));
       const reports: unknown[] = [];
-      const enrolments = await LocalEnrolments.open(host, folder, (report) => reports.push(report));
+      const enrolments = await LocalRegistrationStore.open(host, folder, (report) => reports.push(report));
       expect(reports).toHaveLength(1);
-      expect(await enrolments.add(testEnrolment(2))).toEqual({ result: 'added' });
-      const again = await LocalEnrolments.open(host, folder, noDamage);
-      expect(await storedEnrolments({ enrolments: again, settle })).toEqual([testEnrolment(2)]);
+      expect(await enrolments.add(testRegistration(2))).toEqual({ result: 'added' });
+      const again = await LocalRegistrationStore.open(host, folder, noDamage);
+      expect(await listStoredRegistrations({ enrolments: again, settle })).toEqual([testRegistration(2)]);
     });
   });
 
@@ -193,7 +201,7 @@ describe('a corrupt enrolments file', () => {
     await withFolder(async (folder) => {
       const notFolder = join(folder, 'file');
       writeFileSync(notFolder, '');
-      await expect(LocalEnrolments.open(host, notFolder, noDamage)).rejects.toThrow(
+      await expect(LocalRegistrationStore.open(host, notFolder, noDamage)).rejects.toThrow(
         /^The registrations in .*classic-enrolments\.json cannot be read: make it readable, or/,
       );
     });

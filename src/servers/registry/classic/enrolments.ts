@@ -1,5 +1,5 @@
 /** A stored registration from `POST /register`. Such an instance holds no lease, and is probed instead. */
-export interface Enrolment {
+export interface StoredRegistration {
   readonly service: string;
   /** Derived from service, host and port, and therefore unique. */
   readonly id: string;
@@ -17,29 +17,29 @@ export interface Enrolment {
  * share one implementation. No method rejects or throws, and concurrent changes take effect one after
  * another.
  */
-export interface EnrolmentStore {
+export interface RegistrationStore {
   /** Lists all enrolments, in any order. */
-  list(): Promise<StoredEnrolmentsOutcome>;
+  list(): Promise<ListRegistrationsOutcome>;
   /**
    * Stores an enrolment, replacing one with the same id. `added` means durable. After any other result the
    * previous one remains, unless `failed` says that it could not be restored or the outcome is unknown.
    */
-  add(enrolment: Enrolment): Promise<AddEnrolmentOutcome>;
+  add(enrolment: StoredRegistration): Promise<AddRegistrationOutcome>;
   /** Durably removes an enrolment, unless the stored one has another incarnation. */
-  remove(enrolment: Pick<Enrolment, 'id' | 'incarnation'>): Promise<RemovalOutcome>;
+  remove(enrolment: Pick<StoredRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome>;
 }
 
-export type StoredEnrolmentsOutcome =
-  | { readonly result: 'kept'; readonly enrolments: readonly Enrolment[] }
+export type ListRegistrationsOutcome =
+  | { readonly result: 'kept'; readonly enrolments: readonly StoredRegistration[] }
   | StorageFailure;
 
-export type AddEnrolmentOutcome =
+export type AddRegistrationOutcome =
   | { readonly result: 'added' }
   /** The limit of `enrolmentsMax` is reached, and no registration has this id. */
   | { readonly result: 'full' }
   | StorageFailure;
 
-export type RemovalOutcome =
+export type RemoveRegistrationOutcome =
   | { readonly result: 'removed' }
   | { readonly result: 'absent' }
   | StorageFailure;

@@ -3,32 +3,32 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits as registryLimits } from '../../../network/registry/index.ts';
 import { DiskError, DurableFile } from './durable-file.ts';
 import type {
-  AddEnrolmentOutcome,
-  Enrolment,
-  EnrolmentStore,
-  RemovalOutcome,
+  AddRegistrationOutcome,
+  ListRegistrationsOutcome,
+  RegistrationStore,
+  RemoveRegistrationOutcome,
   StorageFailure,
-  StoredEnrolmentsOutcome,
+  StoredRegistration,
 } from './enrolments.ts';
-import { decodeEnrolments, encodeEnrolments } from './enrolments-text.ts';
+import { decodeStoredRegistrations, encodeStoredRegistrations } from './enrolments-text.ts';
 import { limits } from './limits.ts';
 import { SerialTaskQueue } from './one-at-a-time.ts';
 
-export const enrolmentsFileName = 'classic-enrolments.json';
+export const registrationsFileName = 'classic-enrolments.json';
 
 /**
  * The enrolments of one process. Those that `open` returns are also kept in a file of its data folder, which
  * is replaced as a whole with each change: a crash leaves the old version or the new one.
  */
-export class LocalEnrolments implements EnrolmentStore {
+export class LocalRegistrationStore implements RegistrationStore {
   readonly #file: DurableFile | undefined;
   readonly #changes = new SerialTaskQueue(limits.changesWaitingMax);
-  #byId: ReadonlyMap<string, Enrolment>;
+  #byId: ReadonlyMap<string, StoredRegistration>;
   /** The file may differ from memory, because a change was written but is not known to be durable. */
   #isUnsure = false;
 
   /** Without a file, the enrolments are lost when the process exits. */
-  constructor(file?: DurableFile, enrolments: readonly Enrolment[] = []) {
+  constructor(file?: DurableFile, enrolments: readonly StoredRegistration[] = []) {
     this.#file = file;
     this.#byId = new Map(enrolments.map((enrolment) => [enrolment.id, enrolment]));
   }
@@ -41,16 +41,16 @@ export class LocalEnrolments implements EnrolmentStore {
     host: Pick<Host, 'clock' | 'disk'>,
     folder: string,
     onDamage: (report: { readonly file: string; readonly keptAs: string }) => void,
-  ): Promise<LocalEnrolments> {
-    const file = new DurableFile(host.disk, folder, enrolmentsFileName);
+  ): Promise<LocalRegistrationStore> {
+    const file = new DurableFile(host.disk, folder, registrationsFileName);
     try {
       const bytes = await file.read(limits.enrolmentsFileBytesMax);
       const enrolments = bytes === undefined ? [] : decode(bytes);
-      if (enrolments !== undefined) return new LocalEnrolments(file, enrolments);
+      if (enrolments !== undefined) return new LocalRegistrationStore(file, enrolments);
       const stamp = new Date(host.clock.wallMs()).toISOString().replace(/[:.]/g, '-');
-      const keptAs = await file.setAside(`${enrolmentsFileName}.damaged-${stamp}`);
+      const keptAs = await file.setAside(`${registrationsFileName}.damaged-${stamp}`);
       onDamage({ file: file.path, keptAs });
-      return new LocalEnrolments(file);
+      return new LocalRegistrationStore(file);
     } catch (cause) {
       if (!(cause instanceof DiskError)) throw cause;
       const text = `The registrations in ${file.path} cannot be read: make it readable, or move it away.`;
@@ -58,12 +58,12 @@ export class LocalEnrolments implements EnrolmentStore {
     }
   }
 
-  async list(): Promise<StoredEnrolmentsOutcome> {
+  async list(): Promise<ListRegistrationsOutcome> {
     return { result: 'kept', enrolments: [...this.#byId.values()] };
   }
 
-  async add(enrolment: Enrolment): Promise<AddEnrolmentOutcome> {
-    const added = this.#changes.run<AddEnrolmentOutcome>(async () => {
+  async add(enrolment: StoredRegistration): Promise<AddRegistrationOutcome> {
+    const added = this.#changes.run<AddRegistrationOutcome>(async () => {
       const { id } = enrolment;
       if (this.#byId.size >= registryLimits.enrolmentsMax && !this.#byId.has(id)) return { result: 'full' };
       const failure = await this.#store(new Map(this.#byId).set(id, enrolment));
@@ -72,8 +72,11 @@ export class LocalEnrolments implements EnrolmentStore {
     return (await added) ?? tooMany;
   }
 
-  async remove({ id, incarnation }: Pick<Enrolment, 'id' | 'incarnation'>): Promise<RemovalOutcome> {
-    const removed = this.#changes.run<RemovalOutcome>(async () => {
+  async remove({
+    id,
+    incarnation,
+  }: Pick<StoredRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome> {
+    const removed = this.#changes.run<RemoveRegistrationOutcome>(async () => {
       if (this.#byId.get(id)?.incarnation !== incarnation) return { result: 'absent' };
       const next = new Map(this.#byId);
       next.delete(id);
@@ -83,7 +86,7 @@ export class LocalEnrolments implements EnrolmentStore {
   }
 
   /** All or nothing: when the change cannot be made durable, the file is put back as it was. */
-  async #store(next: ReadonlyMap<string, Enrolment>): Promise<StorageFailure | undefined> {
+  async #store(next: ReadonlyMap<string, StoredRegistration>): Promise<StorageFailure | undefined> {
     const failure = await this.#write(next);
     if (failure === undefined) {
       this.#byId = next;
@@ -94,9 +97,9 @@ export class LocalEnrolments implements EnrolmentStore {
     return { ...failure, why: `${failure.why} (and it may turn up again after a restart)` };
   }
 
-  async #write(enrolments: ReadonlyMap<string, Enrolment>): Promise<StorageFailure | undefined> {
+  async #write(enrolments: ReadonlyMap<string, StoredRegistration>): Promise<StorageFailure | undefined> {
     if (this.#file === undefined) return undefined;
-    const bytes = Buffer.from(encodeEnrolments([...enrolments.values()]));
+    const bytes = Buffer.from(encodeStoredRegistrations([...enrolments.values()]));
     try {
       await this.#file.replace(bytes, () => {
         this.#isUnsure = true;
@@ -114,8 +117,8 @@ export class LocalEnrolments implements EnrolmentStore {
 
 const tooMany: StorageFailure = { result: 'failed', noRoom: false, why: 'too many registrations wait' };
 
-function decode(bytes: Uint8Array): readonly Enrolment[] | undefined {
+function decode(bytes: Uint8Array): readonly StoredRegistration[] | undefined {
   return bytes.byteLength > limits.enrolmentsFileBytesMax
     ? undefined
-    : decodeEnrolments(Buffer.from(bytes).toString('utf8'));
+    : decodeStoredRegistrations(Buffer.from(bytes).toString('utf8'));
 }

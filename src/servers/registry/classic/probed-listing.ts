@@ -5,16 +5,16 @@ import {
   type RegistryStore,
   limits as registryLimits,
 } from '../../../network/registry/index.ts';
-import type { Enrolment } from './enrolments.ts';
+import type { StoredRegistration } from './enrolments.ts';
 import { probePath } from './probe.ts';
 
 /** The metadata key of a probed instance. Its value says where the instance is probed. */
 const probedKey = 'probed';
 
 /** Lists a probed instance, or renews its lease. */
-export function listProbedInstance(
+export function registerProbedInstance(
   store: RegistryStore,
-  { service, id, host, port }: Enrolment,
+  { service, id, host, port }: StoredRegistration,
   incarnation: string,
 ): Promise<PutOutcome> {
   const metadata = { [probedKey]: probePath };
@@ -28,9 +28,9 @@ export function listProbedInstance(
 export const unreadableStoreResult = Symbol('unknown');
 
 /** Returns the listing with this id, whichever registry created it. */
-export async function findListing(
+export async function findRegisteredInstance(
   store: RegistryStore,
-  { service, id }: Enrolment,
+  { service, id }: StoredRegistration,
 ): Promise<Instance | undefined | typeof unreadableStoreResult> {
   const outcome = await new Promise<ListOutcome>((done) => store.list(service, done));
   if (outcome.result === 'unavailable') return unreadableStoreResult;
@@ -38,12 +38,12 @@ export async function findListing(
 }
 
 /** Whether it is listed because some registry probes it. */
-export function isProbedListing(instance: Instance, { host, port }: Enrolment): boolean {
+export function isRegisteredByProbing(instance: Instance, { host, port }: StoredRegistration): boolean {
   return instance.metadata?.[probedKey] === probePath && instance.host === host && instance.port === port;
 }
 
 /** Returns a clause that says why the instance is not listed. */
-export function describeListingRefusal(
+export function describeRegistrationRefusal(
   outcome: Extract<PutOutcome, { result: 'full' | 'fenced' }>,
 ): string {
   if (outcome.result === 'full') return 'the registry is full';

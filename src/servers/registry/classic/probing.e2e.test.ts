@@ -4,9 +4,14 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import type { Variables } from '../../../application/service/index.ts';
 import type { RegistryUnderTest } from '../testing/registry-under-test.ts';
-import { enrolmentsFileName } from './local-enrolments.ts';
-import { listedInstances, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
-import { testsWithFixture } from './testing/on-stage.ts';
+import { registrationsFileName } from './local-enrolments.ts';
+import {
+  listedInstances,
+  ProbedServer,
+  postRegistration,
+  startRegistry,
+} from './testing/classic-under-test.ts';
+import { createFixtureTestWrapper } from './testing/on-stage.ts';
 
 /** The timeout allows for two failed probes, a backoff and a busy machine. */
 const patience = { timeout: 15_000, interval: 20 };
@@ -31,7 +36,7 @@ class Stage {
   async registered(service: string): Promise<ProbedServer> {
     const server = await ProbedServer.start();
     this.#servers.push(server);
-    expect((await register(this.registry, { host: server.host, type: service })).status).toBe(200);
+    expect((await postRegistration(this.registry, { host: server.host, type: service })).status).toBe(200);
     return server;
   }
 
@@ -60,7 +65,7 @@ class Stage {
   }
 }
 
-const on = testsWithFixture(async () => {
+const on = createFixtureTestWrapper(async () => {
   const stage = new Stage();
   await stage.start();
   return stage;
@@ -154,7 +159,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
       await stage.until('witness', true);
       expect(await stage.isListed('chat')).toBe(false);
       // The instance can register again.
-      await register(stage.registry, { host: server.host, type: 'chat' });
+      await postRegistration(stage.registry, { host: server.host, type: 'chat' });
       expect(await stage.isListed('chat')).toBe(true);
     }),
   );
@@ -194,7 +199,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
     on(async (stage) => {
       await stage.registered('authen');
       await stage.registry.stop();
-      const file = join(stage.folder, enrolmentsFileName);
+      const file = join(stage.folder, registrationsFileName);
       const damaged = readFileSync(file, 'utf8').replace('127.0.0.1', '127.0.0.2');
       writeFileSync(file, damaged);
       await stage.start();

@@ -9,7 +9,7 @@ import {
 import { sendHealthProbe } from './probe.ts';
 
 /** The effects of the probing core that concern the listing of instances. */
-export type ProbingResult = Exclude<ProbingEffect, { readonly type: 'probe' | 'cancel' | 'wake' }>;
+export type HealthProbeEffect = Exclude<ProbingEffect, { readonly type: 'probe' | 'cancel' | 'wake' }>;
 
 interface Target {
   readonly host: string;
@@ -17,9 +17,9 @@ interface Target {
 }
 
 /** Drives the probing core: its requests and its single timer. */
-export class ProbeDriver {
+export class HealthProbeDriver {
   readonly #host: Host;
-  readonly #onResult: (result: ProbingResult) => void;
+  readonly #onResult: (result: HealthProbeEffect) => void;
   readonly #core: ProbingCore;
   readonly #step: (event: ProbingEvent) => void;
   readonly #targets = new Map<string, Target>();
@@ -27,7 +27,7 @@ export class ProbeDriver {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(host: Host, onResult: (result: ProbingResult) => void) {
+  constructor(host: Host, onResult: (result: HealthProbeEffect) => void) {
     this.#host = host;
     this.#onResult = onResult;
     this.#core = new ProbingCore({ seed: host.random.u32() });

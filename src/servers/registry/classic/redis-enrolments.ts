@@ -9,14 +9,14 @@ import {
   type ScriptOutcome,
 } from '../../../network/registry/index.ts';
 import type {
-  AddEnrolmentOutcome,
-  Enrolment,
-  EnrolmentStore,
-  RemovalOutcome,
+  AddRegistrationOutcome,
+  ListRegistrationsOutcome,
+  RegistrationStore,
+  RemoveRegistrationOutcome,
   StorageFailure,
-  StoredEnrolmentsOutcome,
+  StoredRegistration,
 } from './enrolments.ts';
-import { enrolmentShape } from './enrolments-text.ts';
+import { storedRegistrationSchema } from './enrolments-text.ts';
 
 /**
  * The key of a Redis hash from ids to JSON enrolments. A placeholder field with an empty name keeps Redis
@@ -56,11 +56,11 @@ return 'begun'`);
  * Stores enrolments in Redis for all registries that share a store, using the same connection as its leases.
  * If Redis loses its data, the first registry to notice restores the enrolments that it has seen.
  */
-export class RedisEnrolments implements EnrolmentStore {
+export class RedisRegistrationStore implements RegistrationStore {
   readonly #store: Pick<RedisStore, 'run'>;
   readonly #onLost: (putBack: number) => void;
   /** The last known content of the Redis hash. */
-  #seen: ReadonlyMap<string, Enrolment> = new Map();
+  #seen: ReadonlyMap<string, StoredRegistration> = new Map();
 
   /** `onLost` receives the number of restored enrolments, if there were any. */
   constructor(store: Pick<RedisStore, 'run'>, onLost: (putBack: number) => void) {
@@ -68,7 +68,7 @@ export class RedisEnrolments implements EnrolmentStore {
     this.#onLost = onLost;
   }
 
-  async list(): Promise<StoredEnrolmentsOutcome> {
+  async list(): Promise<ListRegistrationsOutcome> {
     const outcome = await this.#run(list, []);
     if (outcome.result === 'failed') return failure(outcome);
     const enrolments = decode(outcome.answer);
@@ -77,7 +77,7 @@ export class RedisEnrolments implements EnrolmentStore {
     return { result: 'kept', enrolments };
   }
 
-  async add(enrolment: Enrolment): Promise<AddEnrolmentOutcome> {
+  async add(enrolment: StoredRegistration): Promise<AddRegistrationOutcome> {
     const { id } = enrolment;
     const outcome = await this.#run(add, [id, encode(enrolment), String(registryLimits.enrolmentsMax)]);
     if (outcome.result === 'failed') return failure(outcome);
@@ -87,7 +87,10 @@ export class RedisEnrolments implements EnrolmentStore {
     return { result: response.data };
   }
 
-  async remove({ id, incarnation }: Pick<Enrolment, 'id' | 'incarnation'>): Promise<RemovalOutcome> {
+  async remove({
+    id,
+    incarnation,
+  }: Pick<StoredRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome> {
     const outcome = await this.#run(remove, [id, incarnation]);
     if (outcome.result === 'failed') return failure(outcome);
     const response = z.enum(['removed', 'absent']).safeParse(outcome.answer);
@@ -111,7 +114,7 @@ export class RedisEnrolments implements EnrolmentStore {
   }
 }
 
-function encode({ service, id, host, port, incarnation }: Enrolment): string {
+function encode({ service, id, host, port, incarnation }: StoredRegistration): string {
   return JSON.stringify({ service, id, host, port, incarnation });
 }
 
@@ -119,12 +122,12 @@ function encode({ service, id, host, port, incarnation }: Enrolment): string {
  * Returns the enrolments, or an error message. They are validated because they list the hosts to which
  * passwords are sent.
  */
-function decode(response: unknown): readonly Enrolment[] | string {
+function decode(response: unknown): readonly StoredRegistration[] | string {
   const texts = z.array(z.string()).safeParse(response);
   if (!texts.success) return explain(texts.error);
-  const enrolments: Enrolment[] = [];
+  const enrolments: StoredRegistration[] = [];
   for (const text of texts.data.filter((value) => value !== '')) {
-    const parsed = enrolmentShape.safeParse(jsonOrUndefined(text));
+    const parsed = storedRegistrationSchema.safeParse(jsonOrUndefined(text));
     if (!parsed.success) return explain(parsed.error);
     enrolments.push(parsed.data);
   }

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import type { RedisStore } from '../../../network/registry/index.ts';
-import { openStore, redisPort, removeKeys, uniqueKeyPrefix } from '../testing/redis-under-test.ts';
+import { openTestRedisStore, redisPort, removeKeys, uniqueKeyPrefix } from '../testing/redis-under-test.ts';
 import { testHost } from '../testing/registry-under-test.ts';
-import { ClassicRegistry } from './classic-registry.ts';
-import { RedisEnrolments } from './redis-enrolments.ts';
+import { ProbedInstanceRegistry } from './classic-registry.ts';
+import { RedisRegistrationStore } from './redis-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
-import { storedEnrolments, testEnrolment } from './testing/enrolments-acceptance.ts';
+import { listStoredRegistrations, testRegistration } from './testing/enrolments-acceptance.ts';
 import { FaultyRedisProxy } from './testing/redis-between.ts';
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
@@ -18,22 +18,22 @@ let prefix: string;
 let way: FaultyRedisProxy;
 let stores: RedisStore[];
 let server: ProbedServer;
-let classic: ClassicRegistry;
-let elsewhere: RedisEnrolments;
+let classic: ProbedInstanceRegistry;
+let elsewhere: RedisRegistrationStore;
 
 beforeEach(async () => {
   prefix = uniqueKeyPrefix();
   way = await FaultyRedisProxy.start(redisPort);
   server = await ProbedServer.start();
-  const store = await openStore(prefix, way.url);
-  const direct = await openStore(prefix);
+  const store = await openTestRedisStore(prefix, way.url);
+  const direct = await openTestRedisStore(prefix);
   stores = [store, direct];
-  elsewhere = new RedisEnrolments(direct, nothingLost);
+  elsewhere = new RedisRegistrationStore(direct, nothingLost);
   // A new Redis has not cached the scripts, and would reject them in the response that the test loses.
-  await elsewhere.add(testEnrolment(1));
-  await elsewhere.remove(testEnrolment(1));
-  const enrolments = new RedisEnrolments(store, nothingLost);
-  classic = await ClassicRegistry.start({ host: testHost, log, store, enrolments, refreshMs: 250 });
+  await elsewhere.add(testRegistration(1));
+  await elsewhere.remove(testRegistration(1));
+  const enrolments = new RedisRegistrationStore(store, nothingLost);
+  classic = await ProbedInstanceRegistry.start({ host: testHost, log, store, enrolments, refreshMs: 250 });
 });
 
 afterEach(async () => {
@@ -45,7 +45,9 @@ afterEach(async () => {
 });
 
 const keptElsewhere = async (): Promise<readonly string[]> =>
-  (await storedEnrolments({ enrolments: elsewhere, settle: (result) => result })).map(({ id }) => id);
+  (await listStoredRegistrations({ enrolments: elsewhere, settle: (result) => result })).map(
+    ({ id }) => id,
+  );
 
 describe('a registration whose Redis response is lost', { timeout: 60_000 }, () => {
   it('rejects and rolls back the registration, and accepts a retry', async () => {

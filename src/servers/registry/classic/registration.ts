@@ -66,7 +66,7 @@ function idOf(service: string, address: string): string {
 }
 
 /** Whether this can be the id of a classic registration. Any instance may choose a similar id. */
-export function mayBeClassicRegistrationId(service: string, id: string): boolean {
+export function mayBeProbedInstanceId(service: string, id: string): boolean {
   return id.startsWith(`${service}@`);
 }
 

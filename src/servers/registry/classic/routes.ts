@@ -7,10 +7,10 @@ import {
   limits as registryLimits,
 } from '../../../network/registry/index.ts';
 import { KeylessRegistrationPolicy } from './access.ts';
-import { ClassicRegistry, type RegisterOutcome } from './classic-registry.ts';
-import type { EnrolmentStore, StorageFailure } from './enrolments.ts';
+import { ProbedInstanceRegistry, type RegisterOutcome } from './classic-registry.ts';
+import type { RegistrationStore, StorageFailure } from './enrolments.ts';
 import { limits } from './limits.ts';
-import { LocalEnrolments } from './local-enrolments.ts';
+import { LocalRegistrationStore } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 
 /**
@@ -18,12 +18,12 @@ import { parseRegistration } from './registration.ts';
  * `enrolments` is given, they are stored in the data folder, or in memory if there is none. Throws a
  * HoldfastError for an invalid or unsafe environment.
  */
-export async function addClassicRegistration(
+export async function addProbedRegistrationRoute(
   app: FastifyInstance,
   store: RegistryStore,
   context: ServiceContext,
-  enrolments?: EnrolmentStore,
-): Promise<ClassicRegistrationHooks> {
+  enrolments?: RegistrationStore,
+): Promise<ProbedRegistrationHooks> {
   const { env, host, log } = context;
   const access = new KeylessRegistrationPolicy({
     auth: env.variables.AUTH,
@@ -36,7 +36,7 @@ export async function addClassicRegistration(
     log.info('classic registrations are lost with a restart', { set: 'HOLDFAST_DATA' });
   }
   const kept = enrolments ?? (await openEnrolments(context));
-  const classic = await ClassicRegistry.start({ host, log, store, enrolments: kept });
+  const classic = await ProbedInstanceRegistry.start({ host, log, store, enrolments: kept });
   context.onDrain(() => void classic.close());
   app.addHook('onClose', () => classic.close());
   addRoute(app, classic, access, context);
@@ -51,7 +51,7 @@ export async function addClassicRegistration(
 }
 
 /** What the registry's other routes need from classic registration. */
-export interface ClassicRegistrationHooks {
+export interface ProbedRegistrationHooks {
   /** Set during self-preservation, while most instances fail their probes together and stay listed. */
   held(): ProbesHeld | undefined;
   /**
@@ -66,9 +66,9 @@ const labWarning =
   'AUTH=lab: ANY CLIENT that reaches this registry may register instances of this machine, and those of ' +
   'REGISTER_ALLOW, without a key. They are sent what users send, passwords too. Never use it outside a lab.';
 
-async function openEnrolments({ env, host, log }: ServiceContext): Promise<EnrolmentStore> {
-  if (env.dataFolder === undefined) return new LocalEnrolments();
-  return LocalEnrolments.open(host, env.dataFolder, ({ file, keptAs }) => {
+async function openEnrolments({ env, host, log }: ServiceContext): Promise<RegistrationStore> {
+  if (env.dataFolder === undefined) return new LocalRegistrationStore();
+  return LocalRegistrationStore.open(host, env.dataFolder, ({ file, keptAs }) => {
     const error = `${file} is damaged: what was registered in the classic form has to register again.`;
     log.error({ error, kept_as: keptAs });
   });
@@ -76,7 +76,7 @@ async function openEnrolments({ env, host, log }: ServiceContext): Promise<Enrol
 
 function addRoute(
   app: FastifyInstance,
-  classic: ClassicRegistry,
+  classic: ProbedInstanceRegistry,
   access: KeylessRegistrationPolicy,
   context: ServiceContext,
 ): void {

@@ -2,11 +2,11 @@ import { describe, expect, it, vi } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { EmbeddedStore, type ListOutcome } from '../../../network/registry/index.ts';
 import { testHost } from '../testing/registry-under-test.ts';
-import { ClassicRegistry } from './classic-registry.ts';
-import { LocalEnrolments } from './local-enrolments.ts';
+import { ProbedInstanceRegistry } from './classic-registry.ts';
+import { LocalRegistrationStore } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
-import { testsWithFixture } from './testing/on-stage.ts';
+import { createFixtureTestWrapper } from './testing/on-stage.ts';
 
 const patience = { timeout: 20_000, interval: 20 };
 
@@ -20,8 +20,8 @@ class Stage {
       if (event.type === 'changed') this.changes.push(event.change.kind);
     },
   });
-  first!: ClassicRegistry;
-  second!: ClassicRegistry;
+  first!: ProbedInstanceRegistry;
+  second!: ProbedInstanceRegistry;
   server!: ProbedServer;
 
   async start(): Promise<void> {
@@ -31,11 +31,11 @@ class Stage {
       host: testHost,
       log,
       store: this.store,
-      enrolments: new LocalEnrolments(),
+      enrolments: new LocalRegistrationStore(),
       refreshMs: 250,
     };
-    this.first = await ClassicRegistry.start(options);
-    this.second = await ClassicRegistry.start(options);
+    this.first = await ProbedInstanceRegistry.start(options);
+    this.second = await ProbedInstanceRegistry.start(options);
   }
 
   async close(): Promise<void> {
@@ -65,7 +65,7 @@ class Stage {
   }
 }
 
-const on = testsWithFixture(async () => {
+const on = createFixtureTestWrapper(async () => {
   const stage = new Stage();
   await stage.start();
   return stage;

@@ -6,7 +6,7 @@ import {
   newIncarnation,
   type RegistryClient,
 } from '../../../network/registry/index.ts';
-import { instanceAtStep, populationServiceName, stateAtLifecycleStep } from './steps.ts';
+import { churnTestServiceName, instanceAtLifecycleStep, stateAtLifecycleStep } from './steps.ts';
 
 /** The lease is long, so that it survives a busy machine. These tests are not about lease expiry. */
 const leaseMs = 30_000;
@@ -43,7 +43,11 @@ function start(number: number, step: number): Member {
 }
 
 function announce(client: RegistryClient, number: number, step: number): Announcement {
-  return client.announce(instanceAtStep(step, number, newIncarnation(host)), populationServiceName, {
-    leaseMs,
-  });
+  return client.announce(
+    instanceAtLifecycleStep(step, number, newIncarnation(host)),
+    churnTestServiceName,
+    {
+      leaseMs,
+    },
+  );
 }

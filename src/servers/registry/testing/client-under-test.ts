@@ -12,7 +12,7 @@ export function testInstance(id: string, port = 8080): Instance {
 }
 
 /** A registry client that records its views and events. */
-export class ClientUnderTest {
+export class RegistryClientUnderTest {
   readonly client: RegistryClient;
   readonly events: RegistryEvent[] = [];
   /** Every view of the service watched, oldest first. */

@@ -1,12 +1,12 @@
 import { Worker } from 'node:worker_threads';
 import { firstLifecycleStep, stateAtLifecycleStep } from './steps.ts';
-import { CheckingWatcher } from './watcher.ts';
+import { DiscoveryViewChecker } from './watcher.ts';
 
 /** A large set of instances and their watchers. */
-export class InstancePopulation {
+export class RegistryChurnFixture {
   readonly #address: string;
   readonly #announcers: Worker;
-  readonly #watchers: CheckingWatcher[] = [];
+  readonly #watchers: DiscoveryViewChecker[] = [];
   /** The lifecycle step of each instance, indexed by the instance's number. */
   readonly #steps: number[] = [];
 
@@ -36,7 +36,7 @@ export class InstancePopulation {
 
   watch(count: number): void {
     for (let added = 0; added < count; added++)
-      this.#watchers.push(new CheckingWatcher(this.#address, this.#steps));
+      this.#watchers.push(new DiscoveryViewChecker(this.#address, this.#steps));
   }
 
   /** Advances the instances from `first` up to, but excluding, `end` by one lifecycle step. */

@@ -33,7 +33,7 @@ export async function removeKeys(prefix: string): Promise<void> {
 }
 
 /** Opens a store as the registry does, including its wait for an unavailable Redis. */
-export async function openStore(prefix: string, url = redisUrl): Promise<RedisStore> {
+export async function openTestRedisStore(prefix: string, url = redisUrl): Promise<RedisStore> {
   const store = new RedisStore({ host: testHost, address: redisAddress(url, prefix), warmingMs: 0 });
   await store.begun();
   return store;

@@ -84,12 +84,12 @@ export class RegistryUnderTest {
     return this.ask('DELETE', `/v1/services/${service}/instances/${id}?incarnation=${incarnation}`);
   }
 
-  watch(path = '/v1/watch', lastEventId?: string): RawWatch {
-    return new RawWatch(`${this.address}${path}`, lastEventId);
+  watch(path = '/v1/watch', lastEventId?: string): RawWatchClient {
+    return new RawWatchClient(`${this.address}${path}`, lastEventId);
   }
 }
 
-export interface RawEvent {
+export interface RawWatchEvent {
   readonly id: string;
   readonly event: string;
   // biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape
@@ -97,8 +97,8 @@ export interface RawEvent {
 }
 
 /** A watch stream read with a plain HTTP client. `events` omits keep-alives. */
-export class RawWatch {
-  readonly events: RawEvent[] = [];
+export class RawWatchClient {
+  readonly events: RawWatchEvent[] = [];
   lastEventId: string;
   status = 0;
   closed = false;

@@ -3,7 +3,7 @@ import type { Instance, InstanceState } from '../../../network/calls/index.ts';
 /** The states that each incarnation goes through. Steps are numbered uniquely across incarnations. */
 const states: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'draining', 'gone'];
 
-export const populationServiceName = 'many';
+export const churnTestServiceName = 'many';
 
 export const firstLifecycleStep = states.indexOf('ready');
 
@@ -17,7 +17,7 @@ export function lastStepOfIncarnation(step: number): number {
 }
 
 /** Returns the instance at a step where it is registered. Its weight encodes the incarnation's number. */
-export function instanceAtStep(step: number, number: number, incarnation: string): Instance {
+export function instanceAtLifecycleStep(step: number, number: number, incarnation: string): Instance {
   const life = Math.floor(step / states.length);
   const state = stateAtLifecycleStep(step);
   return {

@@ -1,8 +1,8 @@
 import { expect, vi } from 'vitest';
-import { InstancePopulation } from './population.ts';
+import { RegistryChurnFixture } from './population.ts';
 import { RegistryProcess } from './registry-process.ts';
 
-export interface KillTestSize {
+export interface RegistryKillTestOptions {
   readonly instances: number;
   readonly watchers: number;
   readonly kills: number;
@@ -14,14 +14,14 @@ export interface KillTestSize {
  * Registers, changes and removes instances while the registry runs and while it is killed. Whenever it runs,
  * every watcher must converge. Meanwhile none may miss an instance, regress, or show a duplicate.
  */
-export async function surviveKills({
+export async function runRegistryKillTest({
   instances,
   watchers,
   kills,
   exactMsMax,
-}: KillTestSize): Promise<void> {
+}: RegistryKillTestOptions): Promise<void> {
   const registry = await RegistryProcess.start();
-  const population = new InstancePopulation(registry.address);
+  const population = new RegistryChurnFixture(registry.address);
   const exact = async (): Promise<void> => {
     await vi.waitFor(() => expect(population.wrongWatchers).toBe(0), {
       timeout: exactMsMax,

@@ -2,14 +2,14 @@ import type { DiscoveryView, Instance } from '../../../network/calls/index.ts';
 import { createRegistryClient, type RegistryClient } from '../../../network/registry/index.ts';
 import { testHost } from './registry-under-test.ts';
 import {
+  churnTestServiceName,
   lastStepOfIncarnation,
   lifecycleStepOf,
-  populationServiceName,
   stateAtLifecycleStep,
 } from './steps.ts';
 
 /** Checks each view against the previous one and against the real state of the instances. */
-export class CheckingWatcher {
+export class DiscoveryViewChecker {
   readonly client: RegistryClient;
   /** The violations found in the views. */
   readonly faults: string[] = [];
@@ -20,7 +20,7 @@ export class CheckingWatcher {
   constructor(address: string, real: readonly number[]) {
     this.#real = real;
     this.client = createRegistryClient({ host: testHost, registries: [address] });
-    this.client.discovery.watch(populationServiceName, (view) => this.#see(view));
+    this.client.discovery.watch(churnTestServiceName, (view) => this.#see(view));
   }
 
   /** Whether it shows every instance as it is, and no other. */

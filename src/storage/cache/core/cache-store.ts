@@ -13,7 +13,7 @@ export interface CachedValue<Value> {
 }
 
 /** A caller that waits for the value of a key. */
-export interface WaitingReader {
+export interface WaitingCacheReader {
   /** The store's version when the read began. */
   readonly since: number;
   /** Whether this reader has already shared a load that failed. It waits for at most one more. */
@@ -21,7 +21,7 @@ export interface WaitingReader {
 }
 
 /** A load in flight, and the permission to cache its result. */
-export interface LoadInFlight<Each extends WaitingReader> {
+export interface InFlightCacheLoad<Each extends WaitingCacheReader> {
   readonly key: string;
   readonly version: number;
   /** The readers that get the result. The first of them performs the load. */
@@ -38,11 +38,11 @@ export interface LoadInFlight<Each extends WaitingReader> {
  * invalidated since it began; every entry came from a fill; while the store is not trusted, it returns no
  * entry, and no reader joins a load that began before its read.
  */
-export class CacheStore<Value, Each extends WaitingReader> {
+export class CacheStore<Value, Each extends WaitingCacheReader> {
   /** Negative entries have their own capacity, so reads of missing keys cannot evict values. */
   readonly #existing: LruMap<CachedValue<Value>>;
   readonly #absent: LruMap<CachedValue<Value>>;
-  readonly #fills = new Map<string, LoadInFlight<Each>>();
+  readonly #fills = new Map<string, InFlightCacheLoad<Each>>();
   #version = 0;
   #trustedUntilMs = Number.POSITIVE_INFINITY;
   #voided = 0;
@@ -92,7 +92,7 @@ export class CacheStore<Value, Each extends WaitingReader> {
    * Starts a load of the key and returns it for the first reader to perform. Returns undefined if all readers
    * join a load in flight.
    */
-  begin(key: string, readers: readonly Each[], nowMs: number): LoadInFlight<Each> | undefined {
+  begin(key: string, readers: readonly Each[], nowMs: number): InFlightCacheLoad<Each> | undefined {
     const inFlight = this.#fills.get(key);
     if (inFlight === undefined) {
       const fill = { key, version: ++this.#version, readers: [...readers], late: [] };
@@ -112,7 +112,7 @@ export class CacheStore<Value, Each extends WaitingReader> {
    * goes only to the reader that performed the load, because its timeout may have been the shortest.
    */
   end(
-    fill: LoadInFlight<Each>,
+    fill: InFlightCacheLoad<Each>,
     loaded: Loaded<Value>,
     nowMs: number,
   ): { readonly answered: Each[]; again: Each[] } {
@@ -153,7 +153,7 @@ export class CacheStore<Value, Each extends WaitingReader> {
     return this.#existing.entries();
   }
 
-  #keep({ key, version }: LoadInFlight<Each>, value: Value | undefined): void {
+  #keep({ key, version }: InFlightCacheLoad<Each>, value: Value | undefined): void {
     if (key.length > limits.keyCharactersMax) return;
     const [place, other] =
       value === undefined ? [this.#absent, this.#existing] : [this.#existing, this.#absent];

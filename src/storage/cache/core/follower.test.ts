@@ -1,14 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { type FollowerEffect, type FollowerEvent, InvalidationFollower } from './follower.ts';
+import {
+  InvalidationFollower,
+  type InvalidationFollowerEffect,
+  type InvalidationFollowerEvent,
+} from './follower.ts';
 
 const leaseMs = 1_000;
 const usedMs = leaseMs * limits.leaseShareUsed;
 
-const granted = (number: number, askedMs = 0, nowMs = askedMs + 1): FollowerEvent => ({
+const granted = (number: number, askedMs = 0, nowMs = askedMs + 1): InvalidationFollowerEvent => ({
   ...{ type: 'granted', leaseMs, number, askedMs, nowMs },
 });
-const told = (number: number, ...keys: string[]): FollowerEvent => ({ type: 'told', number, keys });
+const told = (number: number, ...keys: string[]): InvalidationFollowerEvent => ({
+  type: 'told',
+  number,
+  keys,
+});
 
 /** Returns a follower that has applied all invalidations up to number 7. */
 function following(): InvalidationFollower {
@@ -18,7 +26,7 @@ function following(): InvalidationFollower {
   return follower;
 }
 
-const dropped = (effects: readonly FollowerEffect[]): unknown[] =>
+const dropped = (effects: readonly InvalidationFollowerEffect[]): unknown[] =>
   effects.flatMap((effect) => (effect.type === 'drop' ? [effect.keys] : []));
 
 describe('cache Follower', () => {
@@ -69,7 +77,8 @@ describe('cache Follower', () => {
   it('does not trust a grant that arrives too late or was not requested', () => {
     const follower = new InvalidationFollower();
     follower.step({ type: 'up', session: 'first' });
-    const types = (event: FollowerEvent): string[] => follower.step(event).map(({ type }) => type);
+    const types = (event: InvalidationFollowerEvent): string[] =>
+      follower.step(event).map(({ type }) => type);
     expect(types(granted(7, 0, usedMs))).toEqual(['drop', 'confirm']);
     expect(types(granted(7, 5_000, 4_000))).toEqual(['confirm']);
     expect(follower.isLive(4_000)).toBe(false);

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 /** The changed keys, or `all` if any key may have changed. */
 export type Changed = readonly string[] | 'all';
 
-export type FollowerEvent =
+export type InvalidationFollowerEvent =
   /** The link to this incarnation of the source is up. */
   | { readonly type: 'up'; readonly session: string }
   /**
@@ -20,7 +20,7 @@ export type FollowerEvent =
     }
   | { readonly type: 'told'; readonly number: number; readonly keys: Changed };
 
-export type FollowerEffect =
+export type InvalidationFollowerEffect =
   /** These keys must be dropped before any later effect runs. */
   | { readonly type: 'drop'; readonly keys: Changed }
   | { readonly type: 'confirm'; readonly number: number }
@@ -33,7 +33,7 @@ export type FollowerEffect =
  *
  * Invariant: every invalidation up to `#number` of the source's current incarnation has been applied.
  */
-export class InvalidationFollower implements Core<FollowerEvent, FollowerEffect> {
+export class InvalidationFollower implements Core<InvalidationFollowerEvent, InvalidationFollowerEffect> {
   #session: string | undefined;
   /** Undefined while nothing is known about what this incarnation of the source has published. */
   #number: number | undefined;
@@ -43,7 +43,7 @@ export class InvalidationFollower implements Core<FollowerEvent, FollowerEffect>
     return nowMs < this.#untilMs;
   }
 
-  step(event: FollowerEvent): readonly FollowerEffect[] {
+  step(event: InvalidationFollowerEvent): readonly InvalidationFollowerEffect[] {
     switch (event.type) {
       case 'up':
         if (event.session !== this.#session) this.#number = undefined;
@@ -62,7 +62,7 @@ export class InvalidationFollower implements Core<FollowerEvent, FollowerEffect>
     askedMs,
     leaseMs,
     nowMs,
-  }: Extract<FollowerEvent, { type: 'granted' }>): readonly FollowerEffect[] {
+  }: Extract<InvalidationFollowerEvent, { type: 'granted' }>): readonly InvalidationFollowerEffect[] {
     const untilMs = askedMs + leaseMs * limits.leaseShareUsed;
     // The grant arrived too late, or matches no request of this follower.
     if (untilMs <= nowMs || askedMs > nowMs) return [];
@@ -74,7 +74,7 @@ export class InvalidationFollower implements Core<FollowerEvent, FollowerEffect>
    * `keys` are the keys that changed between the two numbers. A confirmation may be repeated, because the
    * link may have broken before it arrived.
    */
-  #reach(from: number, to: number, keys: Changed): readonly FollowerEffect[] {
+  #reach(from: number, to: number, keys: Changed): readonly InvalidationFollowerEffect[] {
     const confirm = { type: 'confirm', number: to } as const;
     if (this.#number === to) return [confirm];
     const changed = this.#number === from ? keys : 'all';

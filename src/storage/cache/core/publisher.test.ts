@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { InvalidationPublisher, type PublisherEffect } from './publisher.ts';
+import { InvalidationPublisher, type InvalidationPublisherEffect } from './publisher.ts';
 
 const { leaseMs, subscribersMax } = limits;
 
@@ -36,7 +36,7 @@ class Play {
     return this.#told(this.publisher.step({ type: 'woken', nowMs }));
   }
 
-  #told(effects: readonly PublisherEffect[]): string[] {
+  #told(effects: readonly InvalidationPublisherEffect[]): string[] {
     return effects.map((effect) => {
       if (effect.type === 'done') {
         effect.done();

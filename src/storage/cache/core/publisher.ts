@@ -2,10 +2,10 @@ import { type Core, unreachable } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /** Called when all subscribers have applied an invalidation, or their leases have expired. */
-export type PublicationCallback = () => void;
+export type InvalidationDoneCallback = () => void;
 
 /** `from` and `to` each name one incarnation of a process. */
-export type PublisherEvent =
+export type InvalidationPublisherEvent =
   /** A subscriber requests or renews a lease. */
   | { readonly type: 'asked'; readonly from: string; readonly askedMs: number; readonly nowMs: number }
   /** The subscriber has applied all invalidations up to that number. */
@@ -17,13 +17,13 @@ export type PublisherEvent =
   | {
       readonly type: 'published';
       readonly keys: readonly string[];
-      readonly done: PublicationCallback;
+      readonly done: InvalidationDoneCallback;
       readonly nowMs: number;
     }
   /** The time given by `dueMs` has come. */
   | { readonly type: 'woken'; readonly nowMs: number };
 
-export type PublisherEffect =
+export type InvalidationPublisherEffect =
   | { readonly type: 'grant'; readonly to: string; readonly askedMs: number; readonly number: number }
   | {
       readonly type: 'tell';
@@ -31,7 +31,7 @@ export type PublisherEffect =
       readonly number: number;
       readonly keys: readonly string[];
     }
-  | { readonly type: 'done'; readonly done: PublicationCallback }
+  | { readonly type: 'done'; readonly done: InvalidationDoneCallback }
   /** The subscriber's lease has expired, or was refused. */
   | { readonly type: 'lapsed' | 'refused'; readonly subscriber: string };
 
@@ -45,7 +45,7 @@ interface Subscriber {
 
 interface Publication {
   readonly number: number;
-  readonly done: PublicationCallback;
+  readonly done: InvalidationDoneCallback;
   /** The subscribers that may still hold the overwritten value, and until when. */
   readonly holders: Map<Subscriber, number>;
 }
@@ -60,7 +60,9 @@ interface Publication {
  *
  * Invariant: invalidations complete in order.
  */
-export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffect> {
+export class InvalidationPublisher
+  implements Core<InvalidationPublisherEvent, InvalidationPublisherEffect>
+{
   readonly #subscribers = new Map<string, Subscriber>();
   /** The pending publications, in number order. */
   readonly #waiting = new Set<Publication>();
@@ -83,7 +85,7 @@ export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffe
     return Math.max(this.#formerUntilMs, ...first.holders.values());
   }
 
-  step(event: PublisherEvent): readonly PublisherEffect[] {
+  step(event: InvalidationPublisherEvent): readonly InvalidationPublisherEffect[] {
     switch (event.type) {
       case 'asked':
         return this.#onRequest(event);
@@ -118,8 +120,8 @@ export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffe
     from,
     askedMs,
     nowMs,
-  }: Extract<PublisherEvent, { type: 'asked' }>): readonly PublisherEffect[] {
-    const effects: PublisherEffect[] = [];
+  }: Extract<InvalidationPublisherEvent, { type: 'asked' }>): readonly InvalidationPublisherEffect[] {
+    const effects: InvalidationPublisherEffect[] = [];
     let subscriber = this.#subscribers.get(from);
     if (subscriber === undefined) {
       if (this.#subscribers.size >= limits.subscribersMax) effects.push(...this.#lapsed(nowMs));
@@ -135,7 +137,9 @@ export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffe
     return [...effects, { type: 'grant', to: from, askedMs, number: this.#number }];
   }
 
-  #published(event: Extract<PublisherEvent, { type: 'published' }>): readonly PublisherEffect[] {
+  #published(
+    event: Extract<InvalidationPublisherEvent, { type: 'published' }>,
+  ): readonly InvalidationPublisherEffect[] {
     const { keys, done, nowMs } = event;
     const effects = this.#lapsed(nowMs);
     if (keys.length > 0) this.#number++;
@@ -150,8 +154,8 @@ export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffe
     return [...effects, ...this.#finished(nowMs)];
   }
 
-  #finished(nowMs: number): readonly PublisherEffect[] {
-    const effects: PublisherEffect[] = [];
+  #finished(nowMs: number): readonly InvalidationPublisherEffect[] {
+    const effects: InvalidationPublisherEffect[] = [];
     for (const publication of this.#waiting) {
       const { number, done, holders } = publication;
       for (const [subscriber, untilMs] of holders) {
@@ -165,8 +169,8 @@ export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffe
   }
 
   /** Removes the subscribers whose lease has expired. They no longer use their cached entries. */
-  #lapsed(nowMs: number): PublisherEffect[] {
-    const effects: PublisherEffect[] = [];
+  #lapsed(nowMs: number): InvalidationPublisherEffect[] {
+    const effects: InvalidationPublisherEffect[] = [];
     for (const [name, { leaseUntilMs }] of this.#subscribers) {
       if (leaseUntilMs > nowMs) continue;
       this.#subscribers.delete(name);

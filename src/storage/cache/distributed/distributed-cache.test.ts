@@ -6,7 +6,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { DistributedCache } from './distributed-cache.ts';
 import { hashSlot } from './hash-slot.ts';
 import type { Shard } from './shard.ts';
-import { StallGuard } from './stall-guard.ts';
+import { UnresponsiveNodeGuard } from './stall-guard.ts';
 
 const { clock } = nodeHost({ faultsAllowed: false });
 const options = { name: 'test', clock, ttlMs: 1_000 };
@@ -55,7 +55,7 @@ it('refuses bad options without showing a password', async () => {
 });
 
 it('sends nothing to a node whose response is overdue, until that response arrives', async () => {
-  const guard = new StallGuard('node', clock, 1);
+  const guard = new UnresponsiveNodeGuard('node', clock, 1);
   const response = Promise.withResolvers<number>();
   await expect(guard.run(() => response.promise)).rejects.toThrow('within 1 ms');
   await expect(guard.run(async () => 1)).rejects.toThrow('not responding');

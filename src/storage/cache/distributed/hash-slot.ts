@@ -1,4 +1,4 @@
-export const slotCount = 16_384;
+export const redisClusterSlotCount = 16_384;
 
 /** Returns a key's Redis Cluster slot: CRC-16/XMODEM of its hash tag, or of the whole key if it has none. */
 export function hashSlot(key: string): number {
@@ -8,5 +8,5 @@ export function hashSlot(key: string): number {
     crc ^= byte << 8;
     for (let bit = 0; bit < 8; bit++) crc = ((crc << 1) ^ (crc & 0x8000 ? 0x1021 : 0)) & 0xffff;
   }
-  return crc % slotCount;
+  return crc % redisClusterSlotCount;
 }

@@ -3,7 +3,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Link, Reply } from '../../../network/link/index.ts';
 import { limits } from '../limits.ts';
 import type { Shard } from './shard.ts';
-import { StallGuard } from './stall-guard.ts';
+import { UnresponsiveNodeGuard } from './stall-guard.ts';
 
 /** A get or a set, as JSON. The response to a get is the text, which is empty for a miss. */
 type Request = readonly [key: string] | readonly [key: string, text: string, ttlMs: number];
@@ -12,13 +12,13 @@ type Request = readonly [key: string] | readonly [key: string, text: string, ttl
 export class LinkShard implements Shard {
   readonly #link: Link;
   readonly #kind: number;
-  readonly #guard: StallGuard;
+  readonly #guard: UnresponsiveNodeGuard;
 
   /** `kind` marks the cache's requests among the others on the link. */
   constructor(link: Link, kind: number, clock: Clock) {
     this.#link = link;
     this.#kind = kind;
-    this.#guard = new StallGuard(link.address, clock, limits.linkTimeoutMs);
+    this.#guard = new UnresponsiveNodeGuard(link.address, clock, limits.linkTimeoutMs);
   }
 
   async get(key: string): Promise<string | undefined> {

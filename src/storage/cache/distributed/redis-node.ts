@@ -2,7 +2,7 @@ import type { createClient, RedisClientType } from 'redis';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { StallGuard } from './stall-guard.ts';
+import { UnresponsiveNodeGuard } from './stall-guard.ts';
 
 /** The connection to one Redis server. It reconnects by itself, and commands fail at once until it has. */
 export class RedisNode {
@@ -10,7 +10,7 @@ export class RedisNode {
   readonly name: string;
   readonly #connect: () => RedisClientType;
   readonly #clock: Clock;
-  readonly #guard: StallGuard;
+  readonly #guard: UnresponsiveNodeGuard;
   readonly #attempted = Promise.withResolvers<void>();
   #client: RedisClientType;
   #lastError: Error | undefined;
@@ -19,7 +19,7 @@ export class RedisNode {
   constructor(url: URL, create: typeof createClient, clock: Clock) {
     this.name = url.host + url.pathname;
     this.#clock = clock;
-    this.#guard = new StallGuard(this.name, clock, limits.redisTimeoutMs);
+    this.#guard = new UnresponsiveNodeGuard(this.name, clock, limits.redisTimeoutMs);
     this.#connect = () => {
       const client = create({
         url: url.href,

@@ -2,10 +2,10 @@ import type { createClient } from 'redis';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { HashRing, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { hashSlot, slotCount } from './hash-slot.ts';
+import { hashSlot, redisClusterSlotCount } from './hash-slot.ts';
 import { RedisNode } from './redis-node.ts';
 import type { Shard } from './shard.ts';
-import { StallGuard, setResponseTimer } from './stall-guard.ts';
+import { setResponseTimer, UnresponsiveNodeGuard } from './stall-guard.ts';
 
 /** The reply to CLUSTER SLOTS: ranges of slots, each with its primary and then its replicas. */
 type SlotRanges = readonly [first: number, last: number, ...nodes: [host: string | null, port: number][]][];
@@ -47,7 +47,7 @@ export class RedisShard implements Shard {
       await Promise.any([...shard.#nodes.values()].map((node) => shard.#loadSlots(node)));
       await attempted();
     };
-    await new StallGuard('Redis', clock, limits.redisOpenMsMax).run(connect).catch(() => {});
+    await new UnresponsiveNodeGuard('Redis', clock, limits.redisOpenMsMax).run(connect).catch(() => {});
     return shard;
   }
 
@@ -121,7 +121,7 @@ export class RedisShard implements Shard {
     const ranges = (await from.sendPatiently(['CLUSTER', 'SLOTS'])) as SlotRanges;
     if (this.#isClosed || ranges.length === 0) return;
     const members = new Set<RedisNode>();
-    this.#owners = new Array(slotCount);
+    this.#owners = new Array(redisClusterSlotCount);
     for (const [first, last, ...addresses] of ranges) {
       const nodes = addresses.map(([host, port]) => this.#nodeAt(host, port, from));
       for (const node of nodes) members.add(node);

@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { StallGuard } from './stall-guard.ts';
+import { UnresponsiveNodeGuard } from './stall-guard.ts';
 
 it('accepts a response that arrived while the event loop was blocked', async () => {
   const { port1, port2 } = new MessageChannel();
   onTestFinished(() => port1.close());
-  const guard = new StallGuard('node', nodeHost({ faultsAllowed: false }).clock, 20);
+  const guard = new UnresponsiveNodeGuard('node', nodeHost({ faultsAllowed: false }).clock, 20);
   // After this phase of the event loop, timers come before input.
   await new Promise(setImmediate);
   const response = guard.run(() => new Promise((resolve) => port2.once('message', resolve)));

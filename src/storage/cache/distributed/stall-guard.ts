@@ -5,7 +5,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
  * Bounds the wait for one remote node. While a response is overdue, further requests fail at once, so a node
  * that hangs delays only the requests already in flight. It is used again as soon as the overdue ones settle.
  */
-export class StallGuard {
+export class UnresponsiveNodeGuard {
   readonly #name: string;
   readonly #clock: Clock;
   readonly #timeoutMs: number;

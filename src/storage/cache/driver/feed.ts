@@ -4,9 +4,9 @@ import { type Link, type LinkHost, Links } from '../../../network/link/index.ts'
 import type { Cache } from '../cache.ts';
 import {
   type Changed,
-  type FollowerEffect,
-  type FollowerEvent,
   InvalidationFollower,
+  type InvalidationFollowerEffect,
+  type InvalidationFollowerEvent,
 } from '../core/follower.ts';
 import type { FeedEvent } from '../events.ts';
 import { limits } from '../limits.ts';
@@ -39,7 +39,7 @@ export class InvalidationFeed {
   readonly #links: Links;
   readonly #link: Link;
   readonly #follower = new InvalidationFollower();
-  readonly #step: (event: FollowerEvent) => void;
+  readonly #step: (event: InvalidationFollowerEvent) => void;
   #renewal: Timer | undefined;
   /** The timer for the lease's expiry. It is set while the cache is in use. */
   #lapse: Timer | undefined;
@@ -97,7 +97,7 @@ export class InvalidationFeed {
     else this.#step(event);
   }
 
-  #run(effect: FollowerEffect): void {
+  #run(effect: InvalidationFollowerEffect): void {
     switch (effect.type) {
       case 'drop':
         this.#drop(effect.keys);
@@ -144,7 +144,7 @@ export class InvalidationFeed {
 }
 
 /** Returns undefined for an invalid message. */
-function eventOf(kind: number, payload: Uint8Array, nowMs: number): FollowerEvent | undefined {
+function eventOf(kind: number, payload: Uint8Array, nowMs: number): InvalidationFollowerEvent | undefined {
   try {
     if (kind === cacheMessageKinds.grant) return { type: 'granted', ...decodeLeaseGrant(payload), nowMs };
     return kind === cacheMessageKinds.told ? { type: 'told', ...decodeInvalidation(payload) } : undefined;

@@ -8,7 +8,11 @@ import {
   unreachable,
 } from '../../../foundation/std/index.ts';
 import { type Link, type LinkHost, Links } from '../../../network/link/index.ts';
-import { InvalidationPublisher, type PublisherEffect, type PublisherEvent } from '../core/publisher.ts';
+import {
+  InvalidationPublisher,
+  type InvalidationPublisherEffect,
+  type InvalidationPublisherEvent,
+} from '../core/publisher.ts';
 import type { SourceEvent } from '../events.ts';
 import { limits } from '../limits.ts';
 import { cacheMessageKinds, decodeNumber, encodeInvalidation, encodeLeaseGrant } from '../wire.ts';
@@ -32,7 +36,7 @@ export class InvalidationSource {
   readonly #observe: Observe<SourceEvent>;
   readonly #links: Links;
   readonly #publisher: InvalidationPublisher;
-  readonly #step: (event: PublisherEvent) => void;
+  readonly #step: (event: InvalidationPublisherEvent) => void;
   /** The incarnation of the process at the other end of each link. */
   readonly #names = new Map<Link, string>();
   readonly #up = new Map<string, Link>();
@@ -101,7 +105,7 @@ export class InvalidationSource {
     this.#closeIdle();
   }
 
-  #run(effect: PublisherEffect): void {
+  #run(effect: InvalidationPublisherEffect): void {
     switch (effect.type) {
       // A message that the link refuses is lost, and the subscriber notices the gap in the numbers.
       case 'grant': {
@@ -153,7 +157,7 @@ function eventOf(
   kind: number,
   payload: Uint8Array,
   nowMs: number,
-): PublisherEvent | undefined {
+): InvalidationPublisherEvent | undefined {
   try {
     if (kind === cacheMessageKinds.ask)
       return { type: 'asked', from, askedMs: decodeNumber(payload), nowMs };

@@ -3,8 +3,8 @@ import type { Simulation } from '../../../verification/simulator/index.ts';
 import { InvalidationSource, type SourceEvent } from '../index.ts';
 import type { StaleReadChecker } from './ledger.ts';
 
-export const originName = 'origin';
-export const originPort = 7000;
+export const cacheOriginHostName = 'origin';
+export const cacheOriginPort = 7000;
 
 /** A request for the value of a key, and its response. */
 export interface OriginRequest {
@@ -18,7 +18,7 @@ export interface OriginResponse {
 }
 
 /** One incarnation of the process that owns the values. */
-export class SimulatedOrigin {
+export class SimulatedCacheOrigin {
   readonly source: InvalidationSource;
   readonly events: SourceEvent[] = [];
   readonly #ledger: StaleReadChecker;
@@ -27,21 +27,24 @@ export class SimulatedOrigin {
     this.#ledger = ledger;
     this.source = new InvalidationSource({
       host,
-      address: `${originName}:${originPort}`,
+      address: `${cacheOriginHostName}:${cacheOriginPort}`,
       session: `origin-${host.random.u32()}`,
       clusterKey: 'the key',
       observe: (event) => this.events.push(event),
     });
     host.network.listen(
-      { host: originName, port: originPort },
+      { host: cacheOriginHostName, port: cacheOriginPort },
       (connection) => this.source.accept(connection),
       (outcome) => {
         if (!outcome.ok) throw new Error(outcome.failure.message);
       },
     );
-    simulation.onMessage(originName, (message, from) => {
+    simulation.onMessage(cacheOriginHostName, (message, from) => {
       const { id, key } = message as OriginRequest;
-      simulation.send(originName, from, { id, value: ledger.written(key) } satisfies OriginResponse);
+      simulation.send(cacheOriginHostName, from, {
+        id,
+        value: ledger.written(key),
+      } satisfies OriginResponse);
     });
   }
 

@@ -2,12 +2,12 @@ import type { Host, Timer } from '../../../foundation/host/index.ts';
 import type { Simulation } from '../../../verification/simulator/index.ts';
 import { Cache, type FeedEvent, InvalidationFeed, type Load } from '../index.ts';
 import type { StaleReadChecker } from './ledger.ts';
-import { type OriginRequest, type OriginResponse, originName, originPort } from './origin.ts';
+import { cacheOriginHostName, cacheOriginPort, type OriginRequest, type OriginResponse } from './origin.ts';
 
 const loadMsMax = 2_000;
 
 /** One incarnation of a process that reads the origin's values through a cache. */
-export class CachedReader {
+export class SimulatedCacheReader {
   readonly cache: Cache<number>;
   readonly feed: InvalidationFeed;
   readonly host: Host;
@@ -29,8 +29,8 @@ export class CachedReader {
     this.cache = new Cache({ clock: host.clock, entriesMax: 4 });
     this.feed = new InvalidationFeed({
       host,
-      address: `${name}:${originPort}`,
-      source: `${originName}:${originPort}`,
+      address: `${name}:${cacheOriginPort}`,
+      source: `${cacheOriginHostName}:${cacheOriginPort}`,
       session: `${name}-${host.random.u32()}`,
       clusterKey: 'the key',
       cache: this.cache,
@@ -65,7 +65,7 @@ export class CachedReader {
         done({ ok: true, value });
       };
       this.#asked.set(id, { timer, take });
-      this.#simulation.send(this.name, originName, { id, key } satisfies OriginRequest);
+      this.#simulation.send(this.name, cacheOriginHostName, { id, key } satisfies OriginRequest);
     };
   }
 }

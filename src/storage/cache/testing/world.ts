@@ -1,24 +1,24 @@
 import { must } from '../../../foundation/std/index.ts';
 import { calm, createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
 import { StaleReadChecker } from './ledger.ts';
-import { originName, SimulatedOrigin } from './origin.ts';
-import { CachedReader } from './reader.ts';
+import { cacheOriginHostName, SimulatedCacheOrigin } from './origin.ts';
+import { SimulatedCacheReader } from './reader.ts';
 
 /** An origin and its cached readers, each on a fault-free simulated machine. */
 export class CacheSimulation {
   readonly simulation: Simulation = createSimulation({ seed: 7, profile: calm });
   readonly ledger = new StaleReadChecker();
-  readonly #readers = new Map<string, CachedReader>();
-  #origin: SimulatedOrigin | undefined;
+  readonly #readers = new Map<string, SimulatedCacheReader>();
+  #origin: SimulatedCacheOrigin | undefined;
 
   constructor(...readers: readonly string[]) {
     const { simulation, ledger } = this;
-    simulation.host(originName).boot((host) => {
-      this.#origin = new SimulatedOrigin(simulation, host, ledger);
+    simulation.host(cacheOriginHostName).boot((host) => {
+      this.#origin = new SimulatedCacheOrigin(simulation, host, ledger);
     });
     for (const name of readers) {
       simulation.host(name).boot((host) => {
-        this.#readers.set(name, new CachedReader(simulation, host, name, ledger));
+        this.#readers.set(name, new SimulatedCacheReader(simulation, host, name, ledger));
       });
     }
     this.until(() => readers.every((name) => this.reader(name).feed.isLive), 'all follow');
@@ -27,11 +27,11 @@ export class CacheSimulation {
   }
 
   /** The origin's current incarnation. */
-  get origin(): SimulatedOrigin {
+  get origin(): SimulatedCacheOrigin {
     return must(this.#origin, 'the origin');
   }
 
-  reader(name: string): CachedReader {
+  reader(name: string): SimulatedCacheReader {
     return must(this.#readers.get(name), `the reader ${name}`);
   }
 

@@ -1,10 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { encodeGreeting, encodeJoin, encodeVerdict, messageKinds } from '../messages.ts';
+import {
+  encodeHandshakeMessage,
+  encodeHandshakeVerdict,
+  encodeJoinRequest,
+  messageKinds,
+} from '../messages.ts';
 import { ManualReplicaNetwork } from '../testing/core-network.ts';
 import { testId } from '../testing/records.ts';
 import type { IncomingSnapshot } from './events.ts';
-import { SnapshotScan } from './scan.ts';
+import { IncrementalSnapshotScan } from './scan.ts';
 
 const [here, there] = ['a:1', 'b:1'];
 const restored = { judgement: 'restored', forgotten: undefined } as const;
@@ -21,7 +26,7 @@ function joining(): ManualReplicaNetwork {
     bindingBy: undefined,
     forgotten: undefined,
   } as const;
-  const payload = encodeVerdict(verdict);
+  const payload = encodeHandshakeVerdict(verdict);
   network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload });
   expect(network.messages.map(({ kind }) => kind)).toContain(messageKinds.join);
   return network;
@@ -31,7 +36,7 @@ function joining(): ManualReplicaNetwork {
 function bring(network: ManualReplicaNetwork, incoming: IncomingSnapshot): boolean {
   network.do(here, { type: 'snapshot-begins', incoming });
   if (!network.replica(here).isTaking(incoming)) return false;
-  const scan = new SnapshotScan(network.replica(there).ledger.state);
+  const scan = new IncrementalSnapshotScan(network.replica(there).ledger.state);
   for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
     network.do(here, { type: 'snapshot-chunk', incoming, chunk });
   }
@@ -71,7 +76,7 @@ it('a joining replica tries the next peer when its join request times out', () =
   for (const other of others) network.link(here, other);
   network.settle();
   const verdict = { ...restored, listed: true, presenceBy: undefined, bindingBy: undefined };
-  const payload = encodeVerdict(verdict);
+  const payload = encodeHandshakeVerdict(verdict);
   for (const from of others)
     network.do(here, { type: 'message', from, kind: messageKinds.verdict, payload });
   for (let times = 0; times < 3; times++) network.wait(limits.joinMs + 1);
@@ -89,7 +94,7 @@ it('a replica admits no joiner while a connected peer reports it as removed', ()
     presenceBy: undefined,
     bindingBy: undefined,
   } as const;
-  const payload = encodeVerdict({ ...fenced, forgotten: undefined });
+  const payload = encodeHandshakeVerdict({ ...fenced, forgotten: undefined });
   network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload });
   expect(joinedBy(network, 'c:1')).toBe(false);
   network.do(here, { type: 'peer-down', address: there });
@@ -108,10 +113,10 @@ it('a replica that was never admitted does not admit a member that does not know
     presenceBy: undefined,
     bindingBy: undefined,
   } as const;
-  const said = encodeVerdict({ ...verdict, forgotten: undefined });
+  const said = encodeHandshakeVerdict({ ...verdict, forgotten: undefined });
   network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload: said });
   const before = ledger.ownSequence;
-  const payload = encodeJoin({ epoch: 1, node: testId('c') });
+  const payload = encodeJoinRequest({ epoch: 1, node: testId('c') });
   network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
   expect(ledger.ownSequence).toBe(before);
 });
@@ -133,12 +138,17 @@ function joinedBy(network: ManualReplicaNetwork, stranger: string): boolean {
   const greeting = { group: 0, address: stranger, node, start: 1, origin: node, applied: new Map() };
   const { greet, join } = messageKinds;
   network.do(here, { type: 'peer-up', address: stranger });
-  network.do(here, { type: 'message', from: stranger, kind: greet, payload: encodeGreeting(greeting) });
+  network.do(here, {
+    type: 'message',
+    from: stranger,
+    kind: greet,
+    payload: encodeHandshakeMessage(greeting),
+  });
   network.do(here, {
     type: 'message',
     from: stranger,
     kind: join,
-    payload: encodeJoin({ epoch: 1, node }),
+    payload: encodeJoinRequest({ epoch: 1, node }),
   });
   return ledger.ownSequence > before;
 }
@@ -178,12 +188,12 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   expect(peer()?.judgement).toBe('rejoin');
   // The operator's removal is not yet durable when the join request arrives.
   network.do(here, { ...removes, change: { id: 3, address: there, present: false } });
-  const payload = encodeJoin({ epoch: 1, node: testId('c') });
+  const payload = encodeJoinRequest({ epoch: 1, node: testId('c') });
   network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
   network.sync(here);
   expect(network.replica(here).view(network.nowMs)).toEqual([here]);
   const origin = peer()?.lastOrigin as string;
-  const greeting = encodeGreeting({
+  const greeting = encodeHandshakeMessage({
     group: 0,
     address: there,
     node: testId('c'),

@@ -1,16 +1,21 @@
 import { MalformedBytes, must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { encodeJoin, type JoinRequest, messageKinds, type VerdictMessage } from '../messages.ts';
+import {
+  encodeJoinRequest,
+  type HandshakeVerdictMessage,
+  type JoinRequest,
+  messageKinds,
+} from '../messages.ts';
 import type { IncomingSnapshot, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
-import { highestPlausibleStamp, type JournaledState } from './ledger.ts';
-import { isExplicitlyBound } from './members.ts';
-import type { RejoiningIncarnation } from './notes.ts';
+import { highestPlausibleTimestamp, type JournaledState } from './ledger.ts';
+import { isMemberExplicitlyBound } from './members.ts';
+import type { RejoiningReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
-import { confirmsLostRecords, isMembershipOneSided, mustRejoin } from './peer-admission.ts';
+import { hasLostReportedRecords, isMembershipOneSided, mustRejoin } from './peer-admission.ts';
 import type { MemberChange } from './record.ts';
 
-export interface AdmissionOptions {
+export interface ReplicaRejoinerOptions {
   readonly ledger: JournaledState;
   readonly exchange: PeerReplication;
   readonly newId: () => string;
@@ -33,8 +38,8 @@ interface Joining {
  * Receives snapshots, and rejoins a replica that is no longer a member: it requests that a peer admit a new
  * node at its address, and the peer records that for all members and sends its whole state.
  */
-export class ReplicaAdmission {
-  readonly #options: AdmissionOptions;
+export class ReplicaRejoiner {
+  readonly #options: ReplicaRejoinerOptions;
   #joining: Joining | undefined;
   #incoming: IncomingSnapshot | undefined;
   #epochs = 0;
@@ -46,7 +51,7 @@ export class ReplicaAdmission {
   /** A received snapshot cannot be stored. A journal that is merely busy does not count as full. */
   isDiskFull = false;
 
-  constructor(options: AdmissionOptions) {
+  constructor(options: ReplicaRejoinerOptions) {
     this.#options = options;
   }
 
@@ -54,12 +59,12 @@ export class ReplicaAdmission {
     this.#lastOpenMs = nowMs;
   }
 
-  onVerdict(peer: PeerState, verdict: VerdictMessage, nowMs: number): void {
+  onVerdict(peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number): void {
     const { ledger, exchange } = this.#options;
     const { judgement } = verdict;
     // The peer judged by an outdated greeting: this replica does have the record that the peer believes it
     // lacks.
-    const isOutOfDate = judgement === 'restored' && !confirmsLostRecords(ledger.state, verdict);
+    const isOutOfDate = judgement === 'restored' && !hasLostReportedRecords(ledger.state, verdict);
     if (isOutOfDate && !peer.isGreetedAgain) {
       peer.isGreetedAgain = true;
       exchange.greet(peer);
@@ -87,7 +92,12 @@ export class ReplicaAdmission {
       this.#lastAsked = from;
       this.#joining = { from, epoch, node, startedAtMs: nowMs };
       this.#report({ type: 'rejoining', through: from, because: verdict.judgement });
-      emit({ type: 'send', to: from, kind: messageKinds.join, payload: encodeJoin({ epoch, node }) });
+      emit({
+        type: 'send',
+        to: from,
+        kind: messageKinds.join,
+        payload: encodeJoinRequest({ epoch, node }),
+      });
       return;
     }
   }
@@ -112,7 +122,8 @@ export class ReplicaAdmission {
     if (this.#joining !== undefined && !this.#winsTieBreak(peer)) return;
     const { members } = ledger.state;
     const own = members.get(ledger.own.address);
-    if (own?.presence.present !== true || (peer.judgement === 'open' && !isExplicitlyBound(own))) return;
+    if (own?.presence.present !== true || (peer.judgement === 'open' && !isMemberExplicitlyBound(own)))
+      return;
     if (!members.has(peer.address) && !members.hasRoomFor(peer.address)) {
       this.#report({ type: 'join-refused', peer: peer.address, membersMax: limits.membersMax });
       return;
@@ -168,7 +179,7 @@ export class ReplicaAdmission {
       return;
     }
     try {
-      if (ledger.stage(chunk, highestPlausibleStamp(wallMs)))
+      if (ledger.stage(chunk, highestPlausibleTimestamp(wallMs)))
         ledger.publish(this.#rejoining(incoming, wallMs));
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
@@ -212,7 +223,7 @@ export class ReplicaAdmission {
   }
 
   /** The identity that this replica takes with the snapshot, or undefined if it keeps its own. */
-  #rejoining({ isWhole }: IncomingSnapshot, wallMs: number): RejoiningIncarnation | undefined {
+  #rejoining({ isWhole }: IncomingSnapshot, wallMs: number): RejoiningReplicaIdentity | undefined {
     if (!isWhole) return undefined;
     const { ledger, newId } = this.#options;
     const { address } = ledger.own;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
-  claimRecord,
   incarnationStartRecord,
-  parseDots,
+  parseRecordIds,
+  progressReportRecord,
   testId,
+  testWriteRecord,
   toEncodedRecord,
-  writeRecord,
 } from '../testing/records.ts';
-import { ProgressClaimSchedule } from './claim-schedule.ts';
+import { ProgressReportSchedule } from './claim-schedule.ts';
 import { JournaledState } from './ledger.ts';
 import type { StoreRecord } from './record.ts';
 
@@ -17,7 +17,7 @@ const everyMs = limits.claimEveryMs;
 /** A replica whose opening record is a1, with its claim schedule. */
 class Claiming {
   readonly ledger = new JournaledState({ group: 0, append: () => {} });
-  readonly schedule = new ProgressClaimSchedule(this.ledger);
+  readonly schedule = new ProgressReportSchedule(this.ledger);
   #nowMs = 0;
 
   constructor() {
@@ -36,7 +36,7 @@ class Claiming {
   }
 
   /** Advances one period and returns the claim made, if any. */
-  next(): ReturnType<ProgressClaimSchedule['due']> {
+  next(): ReturnType<ProgressReportSchedule['due']> {
     this.#nowMs += everyMs;
     const due = this.schedule.due(this.#nowMs);
     if (due === undefined) return undefined;
@@ -55,25 +55,25 @@ describe('ProgressClaimSchedule', () => {
   it('claims only the records applied since the last claim', () => {
     const claiming = new Claiming();
     expect(claiming.next()).toBeUndefined();
-    claiming.apply(writeRecord('b1'));
-    claiming.apply(writeRecord('b2'));
-    expect(claiming.next()).toEqual({ dependencies: parseDots('b2'), isEcho: false });
-    claiming.apply(writeRecord('c1'));
-    expect(claiming.next()).toEqual({ dependencies: parseDots('c1'), isEcho: false });
+    claiming.apply(testWriteRecord('b1'));
+    claiming.apply(testWriteRecord('b2'));
+    expect(claiming.next()).toEqual({ dependencies: parseRecordIds('b2'), isEcho: false });
+    claiming.apply(testWriteRecord('c1'));
+    expect(claiming.next()).toEqual({ dependencies: parseRecordIds('c1'), isEcho: false });
   });
 
   it('claims the claims of peers once (an echo), but never claims an echo', () => {
     const claiming = new Claiming();
-    claiming.apply(claimRecord('b1', 'a1'));
-    expect(claiming.next()).toEqual({ dependencies: parseDots('b1'), isEcho: true });
-    claiming.apply(claimRecord('b2', 'a2', true));
-    claiming.apply(claimRecord('c1', 'a2', true));
+    claiming.apply(progressReportRecord('b1', 'a1'));
+    expect(claiming.next()).toEqual({ dependencies: parseRecordIds('b1'), isEcho: true });
+    claiming.apply(progressReportRecord('b2', 'a2', true));
+    claiming.apply(progressReportRecord('c1', 'a2', true));
     for (let period = 0; period < 10; period++) expect(claiming.next()).toBeUndefined();
   });
 
   it('claims once after a local write, echoes once, then stays idle', () => {
     const claiming = new Claiming();
-    claiming.apply(writeRecord('a2'));
+    claiming.apply(testWriteRecord('a2'));
     expect(claiming.next()).toEqual({ dependencies: [], isEcho: false });
     expect(claiming.next()).toEqual({ dependencies: [], isEcho: true });
     for (let period = 0; period < 10; period++) expect(claiming.next()).toBeUndefined();
@@ -81,7 +81,7 @@ describe('ProgressClaimSchedule', () => {
 
   it('claims only when due, and one period later when postponed', () => {
     const claiming = new Claiming();
-    claiming.apply(writeRecord('b1'));
+    claiming.apply(testWriteRecord('b1'));
     expect(claiming.schedule.due(everyMs - 1)).toBeUndefined();
     claiming.schedule.postpone(everyMs);
     expect(claiming.schedule.dueMs).toBe(2 * everyMs);

@@ -1,11 +1,11 @@
 import { limits } from '../limits.ts';
 import type { JournaledState } from './ledger.ts';
-import type { Dot, StoreRecord } from './record.ts';
-import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
+import type { CausalRecordId, StoreRecord } from './record.ts';
+import { advanceVersionVector, type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 /** A claim (a record that announces what this replica has applied) that should be written now. */
-export interface DueProgressClaim {
-  readonly dependencies: readonly Dot[];
+export interface DueProgressReport {
+  readonly dependencies: readonly CausalRecordId[];
   readonly isEcho: boolean;
 }
 
@@ -15,7 +15,7 @@ export interface DueProgressClaim {
  * collected. Records become stable only after a second round, in which every member announces that it has
  * applied the first round's claims. No third round follows, so claims stop some time after the last write.
  */
-export class ProgressClaimSchedule {
+export class ProgressReportSchedule {
   readonly #ledger: JournaledState;
   /** The version vector that this incarnation last announced in a claim. */
   #claimed = new Map<string, number>();
@@ -75,22 +75,22 @@ export class ProgressClaimSchedule {
    * Returns the claim record (the announcement of what this replica has applied) to write now, or undefined
    * if there is none or it is too early.
    */
-  due(nowMs: number): DueProgressClaim | undefined {
+  due(nowMs: number): DueProgressReport | undefined {
     if (nowMs < this.dueMs) return undefined;
     this.#lastMs = nowMs;
     if (this.#since === 'nothing') return undefined;
     const { intake, own } = this.#ledger;
-    const dependencies: Dot[] = [];
+    const dependencies: CausalRecordId[] = [];
     for (const [origin, sequence] of intake.accepted) {
-      if (origin !== own.origin && sequence > sequenceOf(this.#claimed, origin)) {
+      if (origin !== own.origin && sequence > versionVectorEntryOf(this.#claimed, origin)) {
         dependencies.push({ origin, sequence });
       }
     }
     return { dependencies, isEcho: this.#since === 'claims' };
   }
 
-  claimed({ dependencies }: DueProgressClaim): void {
-    for (const { origin, sequence } of dependencies) raiseSequence(this.#claimed, origin, sequence);
+  claimed({ dependencies }: DueProgressReport): void {
+    for (const { origin, sequence } of dependencies) advanceVersionVector(this.#claimed, origin, sequence);
     this.#since = 'nothing';
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { parseDot, parseDots, parseVector, testId } from '../testing/records.ts';
+import { parseRecordId, parseRecordIds, parseVersionVector, testId } from '../testing/records.ts';
 import { ReplicaProgressTracker } from './claims.ts';
 
 const members = [testId('a'), testId('b'), testId('c')];
@@ -14,7 +14,7 @@ function claims(...lines: readonly string[]): ReplicaProgressTracker {
 
 function add(to: ReplicaProgressTracker, line: string): void {
   const [at = '', covers = ''] = line.split(': ');
-  to.add(parseDot(at), parseDots(covers));
+  to.add(parseRecordId(at), parseRecordIds(covers));
 }
 
 describe('Claims.covered', () => {
@@ -37,7 +37,8 @@ describe('Claims.covered', () => {
 
   it('keeps a bounded number of steps per claimer, including the first', () => {
     const some = new ReplicaProgressTracker();
-    for (let at = 1; at <= 100; at++) some.add({ origin: testId('b'), sequence: at }, parseDots(`a${at}`));
+    for (let at = 1; at <= 100; at++)
+      some.add({ origin: testId('b'), sequence: at }, parseRecordIds(`a${at}`));
     const [entry] = [...some.entries()];
     expect(entry?.steps).toHaveLength(limits.claimStepsMax);
     expect(some.covered(testId('b'), 1, testId('a'))).toBe(1);
@@ -75,7 +76,7 @@ describe('the stable vector', () => {
     const some = claims('a1: b5', 'b6: a1', 'a2: b6', 'b7: a2');
     some.settle([testId('a'), testId('b')]);
     some.settle(members);
-    some.restore(parseVector('b3 c9'));
+    some.restore(parseVersionVector('b3 c9'));
     expect(some.stable.get(testId('b'))).toBe(6);
     expect(some.stable.get(testId('c'))).toBe(9);
   });

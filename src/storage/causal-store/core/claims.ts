@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Dot } from './record.ts';
-import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
+import type { CausalRecordId } from './record.ts';
+import { advanceVersionVector, type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 /**
  * One progress report (claim): how many of an origin's records an incarnation had applied. Later steps cover
@@ -36,8 +36,8 @@ export class ReplicaProgressTracker {
   }
 
   /** Adds a claim record, in which its origin reports that it has applied the records up to `covers`. */
-  add({ origin, sequence }: Dot, covers: readonly Dot[]): void {
-    raiseSequence(this.#latest, origin, sequence);
+  add({ origin, sequence }: CausalRecordId, covers: readonly CausalRecordId[]): void {
+    advanceVersionVector(this.#latest, origin, sequence);
     let steps = this.#steps.get(origin);
     if (steps === undefined) {
       steps = new Map();
@@ -73,7 +73,7 @@ export class ReplicaProgressTracker {
    * Returns the sequence of the first record, up to `atMost`, in which `claimer` reported this record as
    * applied. That report is causally after the record.
    */
-  claimOf(claimer: string, { origin, sequence }: Dot, atMost: number): number | undefined {
+  claimOf(claimer: string, { origin, sequence }: CausalRecordId, atMost: number): number | undefined {
     const step = this.#steps
       .get(claimer)
       ?.get(origin)
@@ -90,7 +90,7 @@ export class ReplicaProgressTracker {
   }
 
   latest(claimer: string): number {
-    return sequenceOf(this.#latest, claimer);
+    return versionVectorEntryOf(this.#latest, claimer);
   }
 
   /**
@@ -105,11 +105,11 @@ export class ReplicaProgressTracker {
     for (const origin of this.#originsOf(must(members[0], 'a member'))) {
       let least = Number.MAX_SAFE_INTEGER;
       for (const member of members) {
-        const at = Math.min(this.latest(member), sequenceOf(known, member));
+        const at = Math.min(this.latest(member), versionVectorEntryOf(known, member));
         least = Math.min(least, this.covered(member, at, origin));
         if (least === 0) break;
       }
-      if (least <= sequenceOf(this.#stable, origin)) continue;
+      if (least <= versionVectorEntryOf(this.#stable, origin)) continue;
       this.#stable.set(origin, least);
       hasRisen = true;
     }
@@ -145,7 +145,7 @@ export class ReplicaProgressTracker {
   }
 
   restore(stable: VersionVector, latest: VersionVector = new Map()): void {
-    for (const [origin, sequence] of stable) raiseSequence(this.#stable, origin, sequence);
-    for (const [claimer, sequence] of latest) raiseSequence(this.#latest, claimer, sequence);
+    for (const [origin, sequence] of stable) advanceVersionVector(this.#stable, origin, sequence);
+    for (const [claimer, sequence] of latest) advanceVersionVector(this.#latest, claimer, sequence);
   }
 }

@@ -2,13 +2,13 @@ import { limits } from '../limits.ts';
 import type { CausalStoreRequest, CausalStoreResult, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
 import type { JournaledState } from './ledger.ts';
-import type { Dot, StoreRecord, Write } from './record.ts';
-import { RequestsAwaitingRecords, WritesAwaitingCopies } from './requests.ts';
-import type { ApplyResult } from './state.ts';
+import type { CausalRecordId, StoreRecord, Write } from './record.ts';
+import { CausalDependencyWaitQueue, ReplicationAckWaitQueue } from './requests.ts';
+import type { RecordApplyResult } from './state.ts';
 import { advanceCausalToken, compactCausalToken } from './tokens.ts';
-import { raiseSequence, recordIdsOf } from './vector.ts';
+import { advanceVersionVector, recordIdsOf } from './vector.ts';
 
-export interface ClientRequestsOptions {
+export interface ClientRequestTrackerOptions {
   readonly ledger: JournaledState;
   readonly exchange: PeerReplication;
   readonly causalWaitMs: number;
@@ -30,19 +30,19 @@ interface ViewChanging {
  * Tracks the requests that wait for a token's dependencies, for the local disk, or for other replicas' disks.
  */
 export class ClientRequestTracker {
-  readonly #options: ClientRequestsOptions;
-  readonly #waits: RequestsAwaitingRecords;
+  readonly #options: ClientRequestTrackerOptions;
+  readonly #waits: CausalDependencyWaitQueue;
   /** Writes that wait only for a received snapshot to become durable and be published. */
-  readonly #awaitingSnapshot = new RequestsAwaitingRecords(limits.durableWaitMs);
+  readonly #awaitingSnapshot = new CausalDependencyWaitQueue(limits.durableWaitMs);
   /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
   /** Pending membership changes, also by sequence. */
   readonly #viewChanges = new Map<number, ViewChanging>();
-  readonly #confirmations = new WritesAwaitingCopies();
+  readonly #confirmations = new ReplicationAckWaitQueue();
 
-  constructor(options: ClientRequestsOptions) {
+  constructor(options: ClientRequestTrackerOptions) {
     this.#options = options;
-    this.#waits = new RequestsAwaitingRecords(options.causalWaitMs);
+    this.#waits = new CausalDependencyWaitQueue(options.causalWaitMs);
   }
 
   get dueMs(): number {
@@ -59,7 +59,7 @@ export class ClientRequestTracker {
    * Returns the response to a read at once. The dependencies in its causal token must have been applied
    * already.
    */
-  read(key: string, token: readonly Dot[]): CausalStoreResult | undefined {
+  read(key: string, token: readonly CausalRecordId[]): CausalStoreResult | undefined {
     const { state } = this.#options.ledger;
     if (!state.coversAll(token)) return undefined;
     const write = state.table.get(key);
@@ -96,7 +96,7 @@ export class ClientRequestTracker {
   }
 
   /** Handles a local record that is durable and applied. */
-  applied({ origin, sequence, kind }: StoreRecord, { existed }: ApplyResult, nowMs: number): void {
+  applied({ origin, sequence, kind }: StoreRecord, { existed }: RecordApplyResult, nowMs: number): void {
     if (kind === 'member') {
       const changing = this.#viewChanges.get(sequence);
       if (changing === undefined) return;
@@ -170,7 +170,7 @@ export class ClientRequestTracker {
   };
 
   #execute(request: CausalStoreRequest, nowMs: number, wallMs: number): void {
-    const token = request.token as readonly Dot[];
+    const token = request.token as readonly CausalRecordId[];
     if (request.kind === 'get') {
       this.#respond(request.id, this.read(request.key, token) as CausalStoreResult);
       return;
@@ -206,26 +206,26 @@ export class ClientRequestTracker {
    * Returns the record ids in a client's token that a new record must list as dependencies. This replica's
    * own earlier records are implied.
    */
-  #dependencies(token: readonly Dot[]): readonly Dot[] {
+  #dependencies(token: readonly CausalRecordId[]): readonly CausalRecordId[] {
     const { own } = this.#options.ledger;
-    const isOwn = ({ origin }: Dot): boolean => origin === own.origin;
+    const isOwn = ({ origin }: CausalRecordId): boolean => origin === own.origin;
     return this.#withStandIns(token.some(isOwn) ? token.filter((dot) => !isOwn(dot)) : token);
   }
 
-  #tokenAfter(token: readonly Dot[], write: Write): readonly Dot[] {
+  #tokenAfter(token: readonly CausalRecordId[], write: Write): readonly CausalRecordId[] {
     const { state, own } = this.#options.ledger;
     const after = advanceCausalToken(state.claims, this.#withStandIns(token), write, write.dependencies);
     return compactCausalToken(state.claims, own.origin, after);
   }
 
   /** Replaces the id of each resubmitted write with the id of the record that resubmitted it. */
-  #withStandIns(token: readonly Dot[]): readonly Dot[] {
+  #withStandIns(token: readonly CausalRecordId[]): readonly CausalRecordId[] {
     const { nodes, applied } = this.#options.ledger.state;
     if (!token.some((dot) => nodes.standInFor(applied, dot) !== dot)) return token;
     const freed = new Map<string, number>();
     for (const dot of token) {
       const { origin, sequence } = nodes.standInFor(applied, dot);
-      raiseSequence(freed, origin, sequence);
+      advanceVersionVector(freed, origin, sequence);
     }
     return recordIdsOf(freed);
   }

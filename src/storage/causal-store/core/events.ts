@@ -1,6 +1,6 @@
 import type { SnapshotHead } from '../messages.ts';
-import type { Dot } from './record.ts';
-import type { SnapshotScan } from './scan.ts';
+import type { CausalRecordId } from './record.ts';
+import type { IncrementalSnapshotScan } from './scan.ts';
 
 /** A client's request. The caller chooses `id`, which the response echoes. */
 export type CausalStoreRequest = {
@@ -10,17 +10,17 @@ export type CausalStoreRequest = {
    * The records that the client has seen. `unknown` marks a token from elsewhere, whose dependencies can
    * never be satisfied.
    */
-  readonly token: readonly Dot[] | 'unknown';
+  readonly token: readonly CausalRecordId[] | 'unknown';
 } & ({ readonly kind: 'get' | 'delete' } | { readonly kind: 'put'; readonly value: string }) & {
     readonly copies?: number | undefined;
   };
 
 export type CausalStoreResult =
-  | { readonly kind: 'found'; readonly value: string; readonly token: readonly Dot[] }
-  | { readonly kind: 'absent'; readonly token: readonly Dot[] }
+  | { readonly kind: 'found'; readonly value: string; readonly token: readonly CausalRecordId[] }
+  | { readonly kind: 'absent'; readonly token: readonly CausalRecordId[] }
   | {
       readonly kind: 'created' | 'replaced' | 'deleted';
-      readonly token: readonly Dot[];
+      readonly token: readonly CausalRecordId[];
       /**
        * False if the write is durable here, but was not confirmed in time by the requested number of disks.
        */
@@ -34,7 +34,7 @@ export type CausalStoreResult =
   | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
 
 /** An operator's membership request. */
-export interface ViewChange {
+export interface MembershipChangeRequest {
   readonly id: unknown;
   readonly address: string;
   readonly present: boolean;
@@ -63,7 +63,7 @@ export type ReplicaEvent = Time &
   (
     | { readonly type: 'start' }
     | { readonly type: 'request'; readonly request: CausalStoreRequest }
-    | { readonly type: 'view-change'; readonly change: ViewChange }
+    | { readonly type: 'view-change'; readonly change: MembershipChangeRequest }
     /** This many of the oldest pending appends are durable. */
     | { readonly type: 'durable'; readonly appends: number }
     /** The writes quarantined when this incarnation began have been saved to their file. */
@@ -92,7 +92,7 @@ export type ReplicaEvent = Time &
     /** The transfer broke off or was aborted. */
     | { readonly type: 'snapshot-lost'; readonly incoming: IncomingSnapshot }
     /** An outgoing snapshot transfer has completed or failed. */
-    | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: SnapshotScan }
+    | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: IncrementalSnapshotScan }
     /** The scan of the state for a journal compaction has finished or was aborted. */
     | { readonly type: 'journal-scanned' }
     | { readonly type: 'wake' }
@@ -108,7 +108,7 @@ export type ReplicaEffect =
       readonly type: 'send-snapshot';
       readonly to: string;
       readonly head: SnapshotHead;
-      readonly scan: SnapshotScan;
+      readonly scan: IncrementalSnapshotScan;
     }
   /** The peer has sent invalid data. */
   | { readonly type: 'cut-off'; readonly peer: string }

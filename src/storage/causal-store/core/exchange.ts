@@ -2,23 +2,23 @@ import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
   decodeAck,
-  decodeGreeting,
-  decodeJoin,
-  decodePull,
+  decodeHandshakeMessage,
+  decodeHandshakeVerdict,
+  decodeJoinRequest,
+  decodePullRecordsRequest,
   decodeRecords,
-  decodeVerdict,
   encodeAck,
-  encodePull,
+  encodePullRecordsRequest,
   messageKinds,
 } from '../messages.ts';
 import { decodeRecord } from '../wire.ts';
 import type { ReplicaEvent } from './events.ts';
 import type { PeerReplicationOptions } from './exchange-options.ts';
-import { highestPlausibleStamp } from './ledger.ts';
-import { nextBatch } from './outgoing.ts';
+import { highestPlausibleTimestamp } from './ledger.ts';
+import { nextReplicationBatch } from './outgoing.ts';
 import { PeerState } from './peer.ts';
-import { SnapshotScan } from './scan.ts';
-import { raiseSequence, sequenceOf } from './vector.ts';
+import { IncrementalSnapshotScan } from './scan.ts';
+import { advanceVersionVector, versionVectorEntryOf } from './vector.ts';
 
 /**
  * Replication with each peer. A replica pulls what it lacks, with an epoch and its vector, at start and then
@@ -197,7 +197,7 @@ export class PeerReplication {
     const peer = this.#peers.get(address);
     if (peer?.outgoing === undefined || peer.judgement !== 'open') return undefined;
     const { intake, own, buffers } = this.#options.ledger;
-    return nextBatch(intake, own.origin, peer.outgoing, {
+    return nextReplicationBatch(intake, own.origin, peer.outgoing, {
       aheadTo: this.#aheadTo,
       bytesMax: buffers.batchBytesMax,
     });
@@ -216,7 +216,7 @@ export class PeerReplication {
     peer.isSentSnapshot = true;
     this.#scans++;
     const { state, buffers } = this.#options.ledger;
-    const scan = new SnapshotScan(state, { beyond, buffers });
+    const scan = new IncrementalSnapshotScan(state, { beyond, buffers });
     const head = { epoch, isWhole: beyond === undefined };
     this.#options.emit({ type: 'send-snapshot', to: peer.address, head, scan });
   }
@@ -229,7 +229,7 @@ export class PeerReplication {
     this.#sendSnapshot(peer, epoch, undefined);
   }
 
-  onSnapshotSent(address: string, scan: SnapshotScan): void {
+  onSnapshotSent(address: string, scan: IncrementalSnapshotScan): void {
     scan.close();
     this.#scans--;
     const peer = this.#peers.get(address);
@@ -252,7 +252,7 @@ export class PeerReplication {
         this.#onGreeting(peer, payload, nowMs);
         break;
       case messageKinds.verdict:
-        peer.verdict = decodeVerdict(payload);
+        peer.verdict = decodeHandshakeVerdict(payload);
         this.#options.onVerdict(peer, peer.verdict, nowMs);
         break;
       case messageKinds.pull:
@@ -267,7 +267,7 @@ export class PeerReplication {
         break;
       }
       case messageKinds.join: {
-        const join = decodeJoin(payload);
+        const join = decodeJoinRequest(payload);
         if (peer.mayJoin) this.#options.onJoin(peer, join);
         break;
       }
@@ -277,7 +277,7 @@ export class PeerReplication {
   }
 
   #onGreeting(peer: PeerState, payload: Uint8Array, nowMs: number): void {
-    const isNew = this.#options.reception.onGreeting(peer, decodeGreeting(payload));
+    const isNew = this.#options.reception.onGreeting(peer, decodeHandshakeMessage(payload));
     peer.acknowledged = 0;
     if (isNew) {
       peer.isHealing = false;
@@ -289,12 +289,12 @@ export class PeerReplication {
   }
 
   #onPull(peer: PeerState, payload: Uint8Array): void {
-    const { epoch, accepted } = decodePull(payload);
+    const { epoch, accepted } = decodePullRecordsRequest(payload);
     if (peer.judgement !== 'open' || peer.isSentSnapshot) return;
     const { ledger } = this.#options;
     const sent = new Map(accepted);
     if (peer.outgoing?.epoch === epoch) {
-      for (const [origin, sequence] of peer.outgoing.sent) raiseSequence(sent, origin, sequence);
+      for (const [origin, sequence] of peer.outgoing.sent) advanceVersionVector(sent, origin, sequence);
     }
     const { log } = ledger.intake;
     const cursor = log.positionFor(ledger.intake.accepted, sent);
@@ -317,7 +317,7 @@ export class PeerReplication {
       if (origin === ledger.own.origin && sequence > ledger.ownSequence) {
         throw new MalformedBytes('A record is said to be of this replica, which never wrote it.');
       }
-      if (stamp > highestPlausibleStamp(wallMs)) {
+      if (stamp > highestPlausibleTimestamp(wallMs)) {
         const report = { type: 'stamp-refused', peer: peer.address, stamp } as const;
         if (peer.isReportDue('stamp-refused', nowMs)) emit({ type: 'report', report });
         peer.hasDropped = true;
@@ -353,7 +353,7 @@ export class PeerReplication {
     this.#send(
       peer,
       messageKinds.pull,
-      encodePull({ epoch: peer.epoch, accepted: ledger.intake.accepted }),
+      encodePullRecordsRequest({ epoch: peer.epoch, accepted: ledger.intake.accepted }),
     );
   }
 
@@ -376,7 +376,7 @@ export class PeerReplication {
     const { ledger } = this.#options;
     const origin = peer.greeting?.origin;
     if (origin === undefined) return;
-    const sequence = sequenceOf(ledger.state.applied, origin);
+    const sequence = versionVectorEntryOf(ledger.state.applied, origin);
     if (ledger.intake.undurable === 0 && ledger.intake.held === 0) peer.wantsAck = false;
     if (sequence === peer.acknowledged) return;
     peer.acknowledged = sequence;

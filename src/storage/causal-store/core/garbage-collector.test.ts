@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { claimRecord, incarnationStartRecord, writeRecord } from '../testing/records.ts';
+import { incarnationStartRecord, progressReportRecord, testWriteRecord } from '../testing/records.ts';
 import type { ReplicaEffect } from './events.ts';
 import { GarbageCollector } from './garbage-collector.ts';
 import { JournaledState } from './ledger.ts';
@@ -18,7 +18,7 @@ function collectionWith(...records: Parameters<JournaledState['state']['apply']>
 }
 
 const all = (): string[] => ['a:1', 'b:1'];
-const tombstone = writeRecord('a2', { value: undefined });
+const tombstone = testWriteRecord('a2', { value: undefined });
 
 it('requests progress reports with backoff when tombstone collection stalls and all members are up', () => {
   const { collection } = collectionWith(tombstone);
@@ -31,7 +31,7 @@ it('requests progress reports with backoff when tombstone collection stalls and 
 });
 
 it('requests no claim when there are no tombstones', () => {
-  expect(collectionWith(writeRecord('a1')).collection.isStuck(limits.nudgeMsMax, all)).toBe(false);
+  expect(collectionWith(testWriteRecord('a1')).collection.isStuck(limits.nudgeMsMax, all)).toBe(false);
 });
 
 it('restarts the stall timer when tombstones are collected', () => {
@@ -39,14 +39,14 @@ it('restarts the stall timer when tombstones are collected', () => {
     incarnationStartRecord('a1'),
     incarnationStartRecord('b1'),
     tombstone,
-    claimRecord('b2', 'a2'),
-    claimRecord('a3', 'b2'),
+    progressReportRecord('b2', 'a2'),
+    progressReportRecord('a3', 'b2'),
   ];
   const { collection, ledger, reports } = collectionWith(...records);
   const isStuck = (nowMs: number): boolean => collection.isStuck(nowMs, all);
   expect([isStuck(0), isStuck(limits.nudgeMs - 1)]).toEqual([false, false]);
   collection.settle();
   expect(reports).toEqual([{ type: 'report', report: { type: 'collected', tombstones: 1 } }]);
-  ledger.state.apply(writeRecord('b3', { value: undefined, key: 'l' }));
+  ledger.state.apply(testWriteRecord('b3', { value: undefined, key: 'l' }));
   expect([isStuck(limits.nudgeMs), isStuck(2 * limits.nudgeMs)]).toEqual([false, true]);
 });

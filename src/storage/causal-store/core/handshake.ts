@@ -1,8 +1,13 @@
-import { encodeGreeting, encodeVerdict, messageKinds, type PeerGreeting } from '../messages.ts';
+import {
+  encodeHandshakeMessage,
+  encodeHandshakeVerdict,
+  messageKinds,
+  type PeerHandshakeMessage,
+} from '../messages.ts';
 import type { ReplicaEffect } from './events.ts';
 import type { JournaledState } from './ledger.ts';
 import type { PeerState } from './peer.ts';
-import { decidePeerAdmission, findForgottenClaim, verdictOnPeer } from './peer-admission.ts';
+import { buildHandshakeVerdict, decidePeerAdmission, findRecordLostByPeer } from './peer-admission.ts';
 
 export interface HandshakeOptions {
   readonly ledger: JournaledState;
@@ -27,11 +32,11 @@ export class PeerHandshake {
     const { group, own, state } = this.#ledger;
     const { address, node, start, origin } = own;
     const greeting = { group, address, node, start, origin, applied: state.applied };
-    this.#send(peer, messageKinds.greet, encodeGreeting(greeting));
+    this.#send(peer, messageKinds.greet, encodeHandshakeMessage(greeting));
   }
 
   /** Handles a greeting. Returns true if it is the first from this incarnation. */
-  onGreeting(peer: PeerState, greeting: PeerGreeting | undefined): boolean {
+  onGreeting(peer: PeerState, greeting: PeerHandshakeMessage | undefined): boolean {
     if (greeting === undefined || greeting.address !== peer.address) {
       peer.greeting = undefined;
       peer.judgement = 'foreign';
@@ -42,7 +47,7 @@ export class PeerHandshake {
     peer.lastOrigin = greeting.origin;
     const { applied: _, ...speaker } = greeting;
     peer.greeting = speaker;
-    peer.forgotten = findForgottenClaim(this.#ledger.state, greeting);
+    peer.forgotten = findRecordLostByPeer(this.#ledger.state, greeting);
     this.judge(peer);
     return isNew;
   }
@@ -64,8 +69,8 @@ export class PeerHandshake {
   }
 
   #announce(peer: PeerState): void {
-    const verdict = verdictOnPeer(this.#ledger.state, peer);
-    this.#send(peer, messageKinds.verdict, encodeVerdict(verdict));
+    const verdict = buildHandshakeVerdict(this.#ledger.state, peer);
+    this.#send(peer, messageKinds.verdict, encodeHandshakeVerdict(verdict));
   }
 
   #send(peer: PeerState, kind: number, payload: Uint8Array): void {

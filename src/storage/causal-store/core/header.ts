@@ -1,10 +1,17 @@
 import { type ByteReader, type ByteWriter, MalformedBytes } from '../../../foundation/std/index.ts';
-import { readRegisterWrite, writeRegisterWrite } from '../messages.ts';
-import { readDot, readMember, readSequence, readVector, writeDot, writeVector } from '../wire.ts';
-import type { RegisterWrite, ReplicaMember } from './members.ts';
-import type { Dot } from './record.ts';
+import { readMembershipVersion, writeMembershipVersion } from '../messages.ts';
+import {
+  readMemberAddress,
+  readRecordId,
+  readSequenceNumber,
+  readVersionVector,
+  writeRecordId,
+  writeVersionVector,
+} from '../wire.ts';
+import type { MembershipWriteVersion, ReplicaMember } from './members.ts';
+import type { CausalRecordId } from './record.ts';
 import type { State } from './state.ts';
-import { raiseSequence, type VersionVector } from './vector.ts';
+import { advanceVersionVector, type VersionVector } from './vector.ts';
 
 /** The last part of a snapshot: all of the state except its keys. */
 export interface SnapshotTrailer {
@@ -23,18 +30,18 @@ export interface SnapshotTrailer {
 }
 
 export function writeSnapshotTrailer(to: ByteWriter, state: State): void {
-  writeVector(to, state.applied);
-  writeVector(to, state.claims.stable);
-  writeVector(to, state.claims.latestClaims);
+  writeVersionVector(to, state.applied);
+  writeVersionVector(to, state.claims.stable);
+  writeVersionVector(to, state.claims.latestClaims);
   to.varint(state.table.horizon);
   to.varint(state.stampMax);
   writeList(to, [...state.members.all()], ({ address, presence, binding }) => {
     to.text(address);
     to.u8(presence.present ? 1 : 0);
-    writeRegisterWrite(to, presence.by);
+    writeMembershipVersion(to, presence.by);
     to.u8(binding.node === undefined ? 0 : 1);
     if (binding.node !== undefined) to.id(binding.node);
-    writeRegisterWrite(to, binding.by);
+    writeMembershipVersion(to, binding.by);
   });
   writeList(to, [...state.nodes.lives], (incarnation) => {
     to.id(incarnation.origin);
@@ -44,12 +51,12 @@ export function writeSnapshotTrailer(to: ByteWriter, state: State): void {
   });
   writeList(to, [...state.nodes.abandoned], ([origin, by]) => {
     to.id(origin);
-    writeDot(to, by);
+    writeRecordId(to, by);
   });
   writeList(to, [...state.nodes.vouched], ([origin, { upTo, by }]) => {
     to.id(origin);
     to.varint(upTo);
-    writeDot(to, by);
+    writeRecordId(to, by);
   });
   writeList(to, [...state.claims.entries()], ({ claimer, origin, steps }) => {
     to.id(claimer);
@@ -63,13 +70,13 @@ export function writeSnapshotTrailer(to: ByteWriter, state: State): void {
 
 /** Throws `MalformedBytes`. */
 export function readSnapshotTrailer(reader: ByteReader): SnapshotTrailer {
-  const applied = readVector(reader);
-  const stable = readVector(reader);
-  const latest = readVector(reader);
+  const applied = readVersionVector(reader);
+  const stable = readVersionVector(reader);
+  const latest = readVersionVector(reader);
   const horizon = reader.varint();
   const stampMax = reader.varint();
   const members = readList(reader, () => ({
-    address: readMember(reader),
+    address: readMemberAddress(reader),
     presence: { present: reader.u8() === 1, by: readSet(reader) },
     binding: { node: reader.u8() === 1 ? reader.id() : undefined, by: readSet(reader) },
   }));
@@ -79,16 +86,19 @@ export function readSnapshotTrailer(reader: ByteReader): SnapshotTrailer {
     start: reader.varint(),
     stamp: reader.varint(),
   }));
-  const abandoned = readList(reader, (): readonly [string, Dot] => [reader.id(), readDot(reader)]);
+  const abandoned = readList(reader, (): readonly [string, CausalRecordId] => [
+    reader.id(),
+    readRecordId(reader),
+  ]);
   const vouched = readList(reader, () => ({
     origin: reader.id(),
-    upTo: readSequence(reader),
-    by: readDot(reader),
+    upTo: readSequenceNumber(reader),
+    by: readRecordId(reader),
   }));
   const claims = readList(reader, () => ({
     claimer: reader.id(),
     origin: reader.id(),
-    steps: readList(reader, () => ({ at: readSequence(reader), covers: readSequence(reader) })),
+    steps: readList(reader, () => ({ at: readSequenceNumber(reader), covers: readSequenceNumber(reader) })),
   }));
   const stamps = [
     ...members.flatMap(({ presence, binding }) => [presence.by.stamp, binding.by.stamp]),
@@ -102,7 +112,7 @@ export function readSnapshotTrailer(reader: ByteReader): SnapshotTrailer {
     horizon,
     stampMax,
     mergeInto: (state) => {
-      for (const [origin, sequence] of applied) raiseSequence(state.applied, origin, sequence);
+      for (const [origin, sequence] of applied) advanceVersionVector(state.applied, origin, sequence);
       for (const member of members) state.members.merge(member);
       for (const incarnation of incarnations) state.nodes.addLife(incarnation);
       for (const [origin, by] of abandoned) state.nodes.abandon(origin, by);
@@ -132,8 +142,8 @@ function readList<T>(reader: ByteReader, read: () => T): T[] {
   return items;
 }
 
-function readSet(reader: ByteReader): RegisterWrite {
-  const by = readRegisterWrite(reader);
+function readSet(reader: ByteReader): MembershipWriteVersion {
+  const by = readMembershipVersion(reader);
   if (by === undefined) throw new MalformedBytes('A register was set by no node.');
   return by;
 }

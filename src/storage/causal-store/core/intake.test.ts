@@ -3,10 +3,10 @@ import { forEachSeed, shuffled } from '../../../foundation/std/testing/index.ts'
 import { limits } from '../limits.ts';
 import {
   incarnationStartRecord,
-  parseVector,
+  parseVersionVector,
   testId,
+  testWriteRecord,
   toEncodedRecord,
-  writeRecord,
 } from '../testing/records.ts';
 import { CausalDeliveryQueue } from './intake.ts';
 import type { EncodedRecord } from './record.ts';
@@ -25,7 +25,7 @@ class Taking {
   }
 
   write(word: string, after = ''): string {
-    return this.take(toEncodedRecord(writeRecord(word, { after })));
+    return this.take(toEncodedRecord(testWriteRecord(word, { after })));
   }
 
   /** Marks the oldest `count` accepted records as durable and applies them. */
@@ -54,11 +54,11 @@ describe('a record from a peer', () => {
     const taking = new Taking();
     taking.write('a1');
     taking.write('b1', 'a1');
-    expect(taking.state.applied).toEqual(parseVector(''));
-    expect(taking.intake.accepted).toEqual(parseVector('a1 b1'));
+    expect(taking.state.applied).toEqual(parseVersionVector(''));
+    expect(taking.intake.accepted).toEqual(parseVersionVector('a1 b1'));
     expect(taking.intake.undurable).toBe(2);
     taking.durable(1);
-    expect(taking.state.applied).toEqual(parseVector('a1'));
+    expect(taking.state.applied).toEqual(parseVersionVector('a1'));
     expect(taking.intake.durableEnd).toBe(1);
     expect([...taking.intake.waiting()].map(({ record }) => record.origin)).toEqual([testId('b')]);
   });
@@ -107,14 +107,14 @@ describe('the buffer of records with missing dependencies', () => {
     const taking = new Taking();
     const value = 'x'.repeat(1_000_000);
     const fit = Math.floor(
-      limits.heldBytesMax / toEncodedRecord(writeRecord('a99', { value })).bytes.byteLength,
+      limits.heldBytesMax / toEncodedRecord(testWriteRecord('a99', { value })).bytes.byteLength,
     );
     for (let sequence = 2; sequence < fit + 2; sequence++) {
-      expect(taking.take(toEncodedRecord(writeRecord(`a${sequence}`, { value })))).toBe('held');
+      expect(taking.take(toEncodedRecord(testWriteRecord(`a${sequence}`, { value })))).toBe('held');
     }
-    expect(taking.take(toEncodedRecord(writeRecord(`a${fit + 2}`, { value })))).toBe('dropped');
+    expect(taking.take(toEncodedRecord(testWriteRecord(`a${fit + 2}`, { value })))).toBe('dropped');
     taking.write('a1');
-    expect(taking.take(toEncodedRecord(writeRecord(`a${fit + 3}`, { value })))).toBe('held');
+    expect(taking.take(toEncodedRecord(testWriteRecord(`a${fit + 3}`, { value })))).toBe('held');
   });
 });
 
@@ -125,9 +125,9 @@ describe('CausalDeliveryQueue', () => {
     taking.durable(1);
     taking.write('b3');
     taking.write('b6');
-    for (let sequence = 1; sequence <= 4; sequence++) taking.state.apply(writeRecord(`b${sequence}`));
+    for (let sequence = 1; sequence <= 4; sequence++) taking.state.apply(testWriteRecord(`b${sequence}`));
     taking.intake.leap();
-    expect(taking.intake.accepted).toEqual(parseVector('a1 b4'));
+    expect(taking.intake.accepted).toEqual(parseVersionVector('a1 b4'));
     expect(taking.intake.held).toBe(1);
     expect(taking.intake.log.start).toBe(taking.intake.log.end);
     expect(taking.intake.durableEnd).toBe(taking.intake.log.end);
@@ -141,18 +141,18 @@ describe('CausalDeliveryQueue', () => {
       taking.state.applied.set(start.toString(16).padStart(16, '0'), 1);
     }
     const intake = new CausalDeliveryQueue(taking.state);
-    const known = { ...writeRecord('a2'), origin: '0'.repeat(16) };
-    expect(intake.take(toEncodedRecord(writeRecord('a1')), () => {})).toBe('dropped');
+    const known = { ...testWriteRecord('a2'), origin: '0'.repeat(16) };
+    expect(intake.take(toEncodedRecord(testWriteRecord('a1')), () => {})).toBe('dropped');
     expect(intake.take(toEncodedRecord(known), () => {})).toBe('accepted');
   });
 
   it('copies a held record so that it does not retain the buffer of its message', () => {
     const { intake } = new Taking();
-    const whole = Buffer.concat([toEncodedRecord(writeRecord('a2')).bytes, Buffer.alloc(100_000)]);
-    const bytes = whole.subarray(0, toEncodedRecord(writeRecord('a2')).bytes.byteLength);
+    const whole = Buffer.concat([toEncodedRecord(testWriteRecord('a2')).bytes, Buffer.alloc(100_000)]);
+    const bytes = whole.subarray(0, toEncodedRecord(testWriteRecord('a2')).bytes.byteLength);
     const taken: EncodedRecord[] = [];
-    intake.take({ record: writeRecord('a2'), bytes }, () => {});
-    intake.take(toEncodedRecord(writeRecord('a1')), (each) => taken.push(each));
+    intake.take({ record: testWriteRecord('a2'), bytes }, () => {});
+    intake.take(toEncodedRecord(testWriteRecord('a1')), (each) => taken.push(each));
     expect(taken[1]?.bytes).toEqual(new Uint8Array(bytes));
     expect(taken[1]?.bytes.buffer.byteLength).toBeLessThan(10_000);
   });

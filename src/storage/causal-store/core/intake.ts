@@ -1,9 +1,9 @@
 import { assert } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { IndexedQueue, ReplicationLog } from './log.ts';
-import type { Dot, EncodedRecord } from './record.ts';
+import type { CausalRecordId, EncodedRecord } from './record.ts';
 import type { State } from './state.ts';
-import { raiseSequence, sequenceOf } from './vector.ts';
+import { advanceVersionVector, versionVectorEntryOf } from './vector.ts';
 
 /** The outcome of receiving a record from a peer. */
 export type DeliveryResult = 'accepted' | 'known' | 'held' | 'dropped';
@@ -47,7 +47,7 @@ export class CausalDeliveryQueue {
     return this.#heldRecords;
   }
 
-  acceptsAll(dots: readonly Dot[]): boolean {
+  acceptsAll(dots: readonly CausalRecordId[]): boolean {
     for (const dot of dots) if (!this.#state.nodes.covers(this.accepted, dot)) return false;
     return true;
   }
@@ -55,8 +55,11 @@ export class CausalDeliveryQueue {
   /** Takes a record whose dependencies are accepted; it must be given to the journal now. */
   accept(encoded: EncodedRecord): void {
     const { record } = encoded;
-    assert(record.sequence === sequenceOf(this.accepted, record.origin) + 1, 'a stream has no gap');
-    raiseSequence(this.accepted, record.origin, record.sequence);
+    assert(
+      record.sequence === versionVectorEntryOf(this.accepted, record.origin) + 1,
+      'a stream has no gap',
+    );
+    advanceVersionVector(this.accepted, record.origin, record.sequence);
     this.log.append(encoded);
     this.#undurable.push(encoded);
   }
@@ -67,7 +70,7 @@ export class CausalDeliveryQueue {
    */
   take(encoded: EncodedRecord, accepted: (encoded: EncodedRecord) => void): DeliveryResult {
     const { record } = encoded;
-    const next = sequenceOf(this.accepted, record.origin) + 1;
+    const next = versionVectorEntryOf(this.accepted, record.origin) + 1;
     if (record.sequence < next) return 'known';
     if (next === 1 && this.accepted.size >= limits.originsTakenMax) return 'dropped';
     if (record.sequence > next || !this.acceptsAll(record.dependencies)) return this.#hold(encoded);
@@ -89,7 +92,8 @@ export class CausalDeliveryQueue {
    */
   leap(): void {
     assert(this.#undurable.size === 0, 'a snapshot is published behind all that was accepted');
-    for (const [origin, sequence] of this.#state.applied) raiseSequence(this.accepted, origin, sequence);
+    for (const [origin, sequence] of this.#state.applied)
+      advanceVersionVector(this.accepted, origin, sequence);
     this.log.clear();
     this.#durableEnd = this.log.end;
     this.#dropKnown();
@@ -141,7 +145,7 @@ export class CausalDeliveryQueue {
       hasAccepted = false;
       for (const [origin, held] of this.#held) {
         for (;;) {
-          const sequence = sequenceOf(this.accepted, origin) + 1;
+          const sequence = versionVectorEntryOf(this.accepted, origin) + 1;
           const encoded = held.get(sequence);
           if (encoded === undefined || !this.acceptsAll(encoded.record.dependencies)) break;
           this.#unhold(origin, held, sequence);
@@ -156,7 +160,7 @@ export class CausalDeliveryQueue {
   #dropKnown(): void {
     for (const [origin, held] of this.#held) {
       for (const sequence of held.keys()) {
-        if (sequence <= sequenceOf(this.accepted, origin)) this.#unhold(origin, held, sequence);
+        if (sequence <= versionVectorEntryOf(this.accepted, origin)) this.#unhold(origin, held, sequence);
       }
     }
   }

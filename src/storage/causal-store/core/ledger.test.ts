@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/index.ts';
 import {
   incarnationStartRecord,
-  parseDots,
-  parseVector,
+  parseRecordIds,
+  parseVersionVector,
   testId,
+  testWriteRecord,
   toEncodedRecord,
-  writeRecord,
 } from '../testing/records.ts';
 import { JournaledState } from './ledger.ts';
-import { SnapshotScan } from './scan.ts';
+import { IncrementalSnapshotScan } from './scan.ts';
 import { State } from './state.ts';
 
 const identity = { node: testId('1'), start: 1, origin: testId('a'), address: 'x:1' };
@@ -55,11 +55,11 @@ class Lived {
 
   /** Applies one random local or remote write. */
   step(prng: Prng, sequences: Map<string, number>): void {
-    const letter = pick(prng, ['a', 'b', 'c']);
+    const letter = pickRandomElement(prng, ['a', 'b', 'c']);
     const sequence = (sequences.get(letter) ?? (letter === 'a' ? 1 : 0)) + 1;
     sequences.set(letter, sequence);
     const value = prng.chance(0.3) ? undefined : `${letter}${sequence}`;
-    const record = writeRecord(`${letter}${sequence}`, {
+    const record = testWriteRecord(`${letter}${sequence}`, {
       key: `k${prng.below(4)}`,
       stamp: prng.below(50),
       value,
@@ -84,7 +84,7 @@ function replayed(journal: readonly Uint8Array[]): JournaledState {
 }
 
 function chunksOf(state: State): Uint8Array[] {
-  const scan = new SnapshotScan(state);
+  const scan = new IncrementalSnapshotScan(state);
   const chunks: Uint8Array[] = [];
   for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) chunks.push(chunk);
   return chunks;
@@ -94,7 +94,7 @@ function stateOfOthers(): State {
   const state = new State();
   state.members.found(['x:1', 'y:1']);
   state.apply(incarnationStartRecord('d1', { node: testId('4'), address: 'y:1' }));
-  state.apply(writeRecord('d2', { key: 'k9', stamp: 3 }));
+  state.apply(testWriteRecord('d2', { key: 'k9', stamp: 3 }));
   return state;
 }
 
@@ -138,8 +138,8 @@ describe('journal replay', () => {
 
   it('restores the state and the quarantine after a rejoin under a new identity', () => {
     const lived = new Lived();
-    lived.ledger.write(writeRecord('a2', { key: 'mine', stamp: 20 }));
-    lived.ledger.write(writeRecord('a3', { key: 'old', stamp: 2 }));
+    lived.ledger.write(testWriteRecord('a2', { key: 'mine', stamp: 20 }));
+    lived.ledger.write(testWriteRecord('a3', { key: 'old', stamp: 2 }));
     lived.settle();
     const others = stateOfOthers();
     others.table.horizon = 10;
@@ -148,7 +148,7 @@ describe('journal replay', () => {
     const rejoins = { ...becomes, stamp: 99, leaves: 'o:1' };
     lived.ledger.publish(rejoins);
     lived.settle();
-    lived.ledger.write(writeRecord('f3', { key: 'later', stamp: 200 }));
+    lived.ledger.write(testWriteRecord('f3', { key: 'later', stamp: 200 }));
     lived.settle();
     expectPrefixesToAgree(lived);
     const again = replayed(lived.journal);
@@ -162,15 +162,15 @@ describe('journal replay', () => {
 
 it('restores the state from a snapshot taken during writes plus the later entries', () => {
   const lived = new Lived();
-  lived.ledger.write(writeRecord('a2', { key: 'k1' }));
+  lived.ledger.write(testWriteRecord('a2', { key: 'k1' }));
   lived.settle();
   // The snapshot ends with the accepted records that are not yet durable. The journal continues after it.
-  lived.ledger.write(writeRecord('a3', { key: 'k2' }));
+  lived.ledger.write(testWriteRecord('a3', { key: 'k2' }));
   const { intake, state } = lived.ledger;
-  const scan = new SnapshotScan(state, { tail: () => intake.waiting() });
+  const scan = new IncrementalSnapshotScan(state, { tail: () => intake.waiting() });
   const snapshot = [lived.ledger.identityNote(), scan.next() ?? Buffer.alloc(0)];
   lived.settle();
-  lived.ledger.write(writeRecord('a4', { key: 'k3' }));
+  lived.ledger.write(testWriteRecord('a4', { key: 'k3' }));
   lived.settle();
   const again = new JournaledState({ group: 0, append: () => {} });
   for (const chunk of snapshot) again.replaySnapshot(chunk);
@@ -182,17 +182,18 @@ it('restores the state from a snapshot taken during writes plus the later entrie
 
 it('issues stamps above every accepted stamp and never below the clock', () => {
   const { ledger } = new Lived();
-  ledger.take(toEncodedRecord(writeRecord('b1', { stamp: 5_000_000 })));
+  ledger.take(toEncodedRecord(testWriteRecord('b1', { stamp: 5_000_000 })));
   expect(ledger.nextStamp(1)).toBe(5_000_001);
   expect(ledger.nextStamp(10_000)).toBe(10_240_000);
-  expect(ledger.intake.accepted).toEqual(parseVector('a1 b1'));
-  expect(ledger.state.coversAll(parseDots('b1'))).toBe(false);
+  expect(ledger.intake.accepted).toEqual(parseVersionVector('a1 b1'));
+  expect(ledger.state.coversAll(parseRecordIds('b1'))).toBe(false);
 });
 
 it('rejects a snapshot with local records that this replica never wrote, and keeps its state', () => {
   const lived = new Lived();
   const liar = stateOfOthers();
-  for (let sequence = 1; sequence <= 7; sequence++) liar.apply(writeRecord(`a${sequence}`, { key: 'lie' }));
+  for (let sequence = 1; sequence <= 7; sequence++)
+    liar.apply(testWriteRecord(`a${sequence}`, { key: 'lie' }));
   lived.ledger.beginStage();
   const stage = (): void => {
     for (const chunk of chunksOf(liar)) lived.ledger.stage(chunk, Number.MAX_SAFE_INTEGER);
@@ -200,8 +201,8 @@ it('rejects a snapshot with local records that this replica never wrote, and kee
   expect(stage).toThrow('more of this replica than it ever wrote');
   lived.ledger.abandonStage();
   lived.settle();
-  lived.ledger.write(writeRecord('a2', { key: 'k' }));
+  lived.ledger.write(testWriteRecord('a2', { key: 'k' }));
   lived.settle();
-  expect(lived.ledger.state.applied).toEqual(parseVector('a2'));
+  expect(lived.ledger.state.applied).toEqual(parseVersionVector('a2'));
   expect(lived.ledger.state.table.get('lie')).toBeUndefined();
 });

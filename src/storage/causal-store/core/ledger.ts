@@ -5,22 +5,22 @@ import type { QuarantinedWrites } from './events.ts';
 import { CausalDeliveryQueue, type DeliveryResult } from './intake.ts';
 import { IndexedQueue } from './log.ts';
 import {
-  decodeJournalNote,
-  encodeJournalNote,
-  isJournalNote,
-  type JournalNote,
-  type RejoiningIncarnation,
+  decodeJournalMetadataEntry,
+  encodeJournalMetadataEntry,
+  isJournalMetadataEntry,
+  type JournalMetadataEntry,
+  type RejoiningReplicaIdentity,
   type ReplicaIdentity,
 } from './notes.ts';
 import type { EncodedRecord, StoreRecord, Write } from './record.ts';
 import { planRejoin } from './rejoin.ts';
-import { emptyStagedSnapshot, type StagedSnapshot, stageChunk } from './scan.ts';
-import { type ApplyResult, State } from './state.ts';
-import { sequenceOf, type VersionVector } from './vector.ts';
+import { emptyStagedSnapshot, type StagedSnapshot, stageSnapshotChunk } from './scan.ts';
+import { type RecordApplyResult, State } from './state.ts';
+import { type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 /** An entry that has become durable and was applied. */
-export type AppliedEntry =
-  | { readonly kind: 'record'; readonly record: StoreRecord; readonly applied: ApplyResult }
+export type AppliedJournalEntry =
+  | { readonly kind: 'record'; readonly record: StoreRecord; readonly applied: RecordApplyResult }
   /**
    * A received snapshot took effect. `quarantine` is set, possibly empty, if the replica rejoined under a new
    * identity.
@@ -45,7 +45,7 @@ export interface JournaledStateOptions {
   readonly buffers?: BufferLimits | undefined;
 }
 
-type Appended = { readonly encoded: EncodedRecord } | { readonly note: JournalNote };
+type Appended = { readonly encoded: EncodedRecord } | { readonly note: JournalMetadataEntry };
 
 /**
  * A replica's state and the journal that leads to it. Everything that changes the state is appended first
@@ -95,7 +95,7 @@ export class JournaledState {
 
   /** The sequence of this incarnation's last record, durable or not. */
   get ownSequence(): number {
-    return sequenceOf(this.#intake.accepted, this.own.origin);
+    return versionVectorEntryOf(this.#intake.accepted, this.own.origin);
   }
 
   /** Quarantined writes that, according to the journal, are not in a file yet. */
@@ -127,7 +127,7 @@ export class JournaledState {
    * clock.
    */
   nextStamp(wallMs: number): number {
-    return Math.max(Math.floor(wallMs * stampsPerMs), this.#stampMax + 1);
+    return Math.max(Math.floor(wallMs * timestampTicksPerMs), this.#stampMax + 1);
   }
 
   /** Appends a local record. */
@@ -161,7 +161,7 @@ export class JournaledState {
    * stamp above `stampMax`.
    */
   stage(chunk: Uint8Array, stampMax: number): boolean {
-    stageChunk(this.#staged, chunk, { group: this.group, stampMax });
+    stageSnapshotChunk(this.#staged, chunk, { group: this.group, stampMax });
     const { header } = this.#staged;
     if (header !== undefined) this.#checkOrigins(header.applied);
     this.#note({ note: 'stage', chunk });
@@ -169,7 +169,7 @@ export class JournaledState {
   }
 
   #checkOrigins(applied: VersionVector): void {
-    if (sequenceOf(applied, this.own.origin) > this.ownSequence) {
+    if (versionVectorEntryOf(applied, this.own.origin) > this.ownSequence) {
       throw new MalformedBytes('A snapshot has more of this replica than it ever wrote.');
     }
     const { accepted } = this.#intake;
@@ -183,7 +183,7 @@ export class JournaledState {
     this.#staged = emptyStagedSnapshot();
   }
 
-  publish(rejoins: RejoiningIncarnation | undefined): void {
+  publish(rejoins: RejoiningReplicaIdentity | undefined): void {
     this.#isPublishing = true;
     this.#note({ note: 'publish', rejoins });
   }
@@ -194,7 +194,7 @@ export class JournaledState {
   }
 
   /** Applies the oldest pending append, which has become durable. */
-  settle(): AppliedEntry {
+  settle(): AppliedJournalEntry {
     const appended = this.#appended.shift();
     if ('note' in appended) return this.#settleNote(appended.note);
     const encoded = this.#intake.nextDurable();
@@ -206,11 +206,11 @@ export class JournaledState {
 
   /** Replays a journal record or note at startup. Throws `MalformedBytes`. */
   replay(bytes: Uint8Array): void {
-    if (!isJournalNote(bytes)) {
+    if (!isJournalMetadataEntry(bytes)) {
       this.#replayRecord(decodeRecord(bytes).record);
       return;
     }
-    const note = decodeJournalNote(bytes);
+    const note = decodeJournalMetadataEntry(bytes);
     switch (note.note) {
       case 'identity':
         this.#identity = note;
@@ -222,7 +222,7 @@ export class JournaledState {
         this.#staged = emptyStagedSnapshot();
         break;
       case 'stage':
-        stageChunk(this.#staged, new Uint8Array(note.chunk));
+        stageSnapshotChunk(this.#staged, new Uint8Array(note.chunk));
         break;
       case 'publish':
         this.#replayPublish(note.rejoins);
@@ -235,11 +235,11 @@ export class JournaledState {
 
   /** Replays a chunk of the journal's initial snapshot. Throws `MalformedBytes`. */
   replaySnapshot(chunk: Uint8Array): void {
-    if (isJournalNote(chunk)) {
+    if (isJournalMetadataEntry(chunk)) {
       this.replay(chunk);
       return;
     }
-    stageChunk(this.#staged, chunk);
+    stageSnapshotChunk(this.#staged, chunk);
     if (this.#staged.header === undefined) return;
     const { tail } = this.#staged;
     this.#merge();
@@ -255,7 +255,7 @@ export class JournaledState {
   }
 
   identityNote(): Uint8Array {
-    return encodeJournalNote({ note: 'identity', ...this.own });
+    return encodeJournalMetadataEntry({ note: 'identity', ...this.own });
   }
 
   readonly #accepted = (encoded: EncodedRecord): void => {
@@ -264,12 +264,12 @@ export class JournaledState {
     this.#append(encoded.bytes);
   };
 
-  #note(note: JournalNote): void {
+  #note(note: JournalMetadataEntry): void {
     this.#appended.push({ note });
-    this.#append(encodeJournalNote(note));
+    this.#append(encodeJournalMetadataEntry(note));
   }
 
-  #settleNote(note: JournalNote): AppliedEntry {
+  #settleNote(note: JournalMetadataEntry): AppliedJournalEntry {
     if (note.note !== 'publish') return { kind: 'note' };
     this.#isStaging = false;
     this.#isPublishing = false;
@@ -285,12 +285,13 @@ export class JournaledState {
 
   #replayRecord(record: StoreRecord): void {
     // Older records are already in the snapshot, which was taken while appends continued.
-    if (record.sequence > sequenceOf(this.#state.applied, record.origin)) this.#state.apply(record);
+    if (record.sequence > versionVectorEntryOf(this.#state.applied, record.origin))
+      this.#state.apply(record);
   }
 
-  #replayPublish(rejoins: RejoiningIncarnation | undefined): void {
+  #replayPublish(rejoins: RejoiningReplicaIdentity | undefined): void {
     if (rejoins === undefined) this.#merge();
-    else if (sequenceOf(this.#state.applied, rejoins.origin) === 0) {
+    else if (versionVectorEntryOf(this.#state.applied, rejoins.origin) === 0) {
       this.#rejoin(rejoins);
     }
   }
@@ -306,7 +307,7 @@ export class JournaledState {
     must(header, 'the end of a published snapshot').mergeInto(this.#state);
   }
 
-  #rejoin(rejoins: RejoiningIncarnation): QuarantinedWrites {
+  #rejoin(rejoins: RejoiningReplicaIdentity): QuarantinedWrites {
     const rejoined = planRejoin(this.#state, this.#staged, this.own, { ...rejoins, group: this.group });
     const { node, start, origin, address } = rejoins;
     this.#staged = emptyStagedSnapshot();
@@ -323,9 +324,9 @@ export class JournaledState {
 }
 
 /** Stamps per millisecond. At this rate, 2^53 stamps last until the year 2248. */
-export const stampsPerMs = 1024;
+export const timestampTicksPerMs = 1024;
 
 /** The highest plausible stamp. An unset local clock does not make all other stamps implausible. */
-export function highestPlausibleStamp(wallMs: number): number {
-  return (Math.max(wallMs, limits.wallMsMin) + limits.stampAheadMsMax) * stampsPerMs;
+export function highestPlausibleTimestamp(wallMs: number): number {
+  return (Math.max(wallMs, limits.wallMsMin) + limits.stampAheadMsMax) * timestampTicksPerMs;
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
-import { parseVector, toEncodedRecord, writeRecord } from '../testing/records.ts';
+import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/index.ts';
+import { parseVersionVector, testWriteRecord, toEncodedRecord } from '../testing/records.ts';
 import { IndexedQueue, ReplicationLog } from './log.ts';
-import { sequenceOf } from './vector.ts';
+import { versionVectorEntryOf } from './vector.ts';
 
 describe('a queue', () => {
   it('keeps item positions stable across pushes and shifts', () => {
@@ -39,12 +39,12 @@ describe('a log', () => {
       const log = new ReplicationLog({ recordsMax: 5 + prng.below(40), bytesMax: 1_000_000 });
       const mine = new Map<string, number>();
       for (let count = 0; count < 60; count++) {
-        const letter = pick(prng, ['a', 'b', 'c']);
-        const sequence = sequenceOf(mine, letter.repeat(16)) + 1;
-        const each = toEncodedRecord(writeRecord(`${letter}${sequence}`));
+        const letter = pickRandomElement(prng, ['a', 'b', 'c']);
+        const sequence = versionVectorEntryOf(mine, letter.repeat(16)) + 1;
+        const each = toEncodedRecord(testWriteRecord(`${letter}${sequence}`));
         mine.set(each.record.origin, sequence);
         log.append(each);
-        if (prng.chance(0.1)) log.trim(parseVector(`a${prng.below(20)} b${prng.below(20)}`));
+        if (prng.chance(0.1)) log.trim(parseVersionVector(`a${prng.below(20)} b${prng.below(20)}`));
       }
       const theirs = new Map(
         [...mine].map(([origin, sequence]) => [origin, Math.max(0, sequence - prng.below(9))]),
@@ -52,8 +52,8 @@ describe('a log', () => {
       const here: string[] = [];
       for (let at = log.start; at < log.end; at++) here.push(name(log.at(at).record));
       const lacking = [...mine].flatMap(([origin, sequence]) =>
-        Array.from({ length: sequence - sequenceOf(theirs, origin) }, (_, index) =>
-          name({ origin, sequence: sequenceOf(theirs, origin) + 1 + index }),
+        Array.from({ length: sequence - versionVectorEntryOf(theirs, origin) }, (_, index) =>
+          name({ origin, sequence: versionVectorEntryOf(theirs, origin) + 1 + index }),
         ),
       );
       const position = log.positionFor(mine, theirs);
@@ -64,43 +64,43 @@ describe('a log', () => {
 
   it('returns the end position for a peer that is up to date', () => {
     const log = new ReplicationLog(wide);
-    log.append(toEncodedRecord(writeRecord('a1')));
-    expect(log.positionFor(parseVector('a1'), parseVector('a1 b7'))).toBe(1);
+    log.append(toEncodedRecord(testWriteRecord('a1')));
+    expect(log.positionFor(parseVersionVector('a1'), parseVersionVector('a1 b7'))).toBe(1);
   });
 
   it('drops the oldest records beyond its record and byte limits', () => {
     const few = new ReplicationLog({ recordsMax: 2, bytesMax: 1_000_000 });
     const small = new ReplicationLog({
       recordsMax: 100,
-      bytesMax: 3 * toEncodedRecord(writeRecord('a1')).bytes.byteLength,
+      bytesMax: 3 * toEncodedRecord(testWriteRecord('a1')).bytes.byteLength,
     });
     for (let sequence = 1; sequence <= 5; sequence++) {
-      few.append(toEncodedRecord(writeRecord(`a${sequence}`)));
-      small.append(toEncodedRecord(writeRecord(`a${sequence}`)));
+      few.append(toEncodedRecord(testWriteRecord(`a${sequence}`)));
+      small.append(toEncodedRecord(testWriteRecord(`a${sequence}`)));
     }
     expect([few.start, few.end]).toEqual([3, 5]);
     expect([small.start, small.end]).toEqual([2, 5]);
-    expect(few.positionFor(parseVector('a5'), parseVector('a2'))).toBeUndefined();
-    expect(few.positionFor(parseVector('a5'), parseVector('a3'))).toBe(3);
+    expect(few.positionFor(parseVersionVector('a5'), parseVersionVector('a2'))).toBeUndefined();
+    expect(few.positionFor(parseVersionVector('a5'), parseVersionVector('a3'))).toBe(3);
   });
 
   it('trims only the prefix of records that are stable', () => {
     const log = new ReplicationLog(wide);
-    for (const word of ['a1', 'b1', 'a2']) log.append(toEncodedRecord(writeRecord(word)));
-    log.trim(parseVector('a2'));
+    for (const word of ['a1', 'b1', 'a2']) log.append(toEncodedRecord(testWriteRecord(word)));
+    log.trim(parseVersionVector('a2'));
     expect(log.start).toBe(1);
-    log.trim(parseVector('a2 b1'));
+    log.trim(parseVersionVector('a2 b1'));
     expect([log.start, log.end, log.bytes]).toEqual([3, 3, 0]);
   });
 
   it('keeps positions increasing after it is cleared for a snapshot', () => {
     const log = new ReplicationLog(wide);
-    log.append(toEncodedRecord(writeRecord('a1')));
+    log.append(toEncodedRecord(testWriteRecord('a1')));
     log.clear();
-    log.append(toEncodedRecord(writeRecord('a9')));
+    log.append(toEncodedRecord(testWriteRecord('a9')));
     expect([log.start, log.end]).toEqual([1, 2]);
-    expect(log.positionFor(parseVector('a9'), parseVector('a8'))).toBe(1);
-    expect(log.positionFor(parseVector('a9'), parseVector('a7'))).toBeUndefined();
+    expect(log.positionFor(parseVersionVector('a9'), parseVersionVector('a8'))).toBe(1);
+    expect(log.positionFor(parseVersionVector('a9'), parseVersionVector('a7'))).toBeUndefined();
   });
 });
 

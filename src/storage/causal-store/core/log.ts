@@ -1,6 +1,6 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { EncodedRecord } from './record.ts';
-import { sequenceOf, type VersionVector } from './vector.ts';
+import { type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 interface Limits {
   readonly recordsMax: number;
@@ -64,7 +64,7 @@ export class ReplicationLog {
     for (;;) {
       if (this.#records.size === 0) return;
       const { record } = this.#records.at(this.start);
-      if (record.sequence > sequenceOf(stable, record.origin)) return;
+      if (record.sequence > versionVectorEntryOf(stable, record.origin)) return;
       this.#drop();
     }
   }
@@ -76,7 +76,7 @@ export class ReplicationLog {
   positionFor(mine: VersionVector, theirs: VersionVector): number | undefined {
     let position = this.end;
     for (const [origin, sequence] of mine) {
-      const next = sequenceOf(theirs, origin) + 1;
+      const next = versionVectorEntryOf(theirs, origin) + 1;
       if (next > sequence) continue;
       const stretch = this.#stretches.get(origin);
       if (stretch === undefined || next < stretch.first) return undefined;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forEachSeed, pick, shuffled } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pickRandomElement, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import { incarnationStartRecord, memberChangeRecord, testId } from '../testing/records.ts';
-import { isAwaitingFirstStart, isExplicitlyBound, ReplicatedMembership } from './members.ts';
+import { isAwaitingFirstStart, isMemberExplicitlyBound, ReplicatedMembership } from './members.ts';
 import type { IncarnationStartRecord, MemberChange } from './record.ts';
 
 function changed(
@@ -28,10 +28,10 @@ function present(members: ReplicatedMembership): string[] {
 }
 
 function randomChange(prng: Prng, sequence: number): MemberChange | IncarnationStartRecord {
-  const word = `${pick(prng, ['a', 'b', 'c'])}${sequence}`;
+  const word = `${pickRandomElement(prng, ['a', 'b', 'c'])}${sequence}`;
   const address = `x:${1 + prng.below(3)}`;
   const stamp = prng.below(6);
-  const node = testId(pick(prng, ['1', '2']));
+  const node = testId(pickRandomElement(prng, ['1', '2']));
   const leaves = prng.chance(0.3) ? `x:${1 + prng.below(3)}` : undefined;
   if (prng.chance(0.5)) return incarnationStartRecord(word, { address, stamp, node, leaves });
   const [isPresent, isNamed] = [prng.chance(0.5), prng.chance(0.5)];
@@ -85,7 +85,9 @@ describe('Members', () => {
       memberChangeRecord('b1', { address: 'x:1', present: true, who: testId('a') }),
     ]).get('x:1');
     expect(
-      [listed, opened, joined].map((each) => each && [isAwaitingFirstStart(each), isExplicitlyBound(each)]),
+      [listed, opened, joined].map(
+        (each) => each && [isAwaitingFirstStart(each), isMemberExplicitlyBound(each)],
+      ),
     ).toEqual([
       [true, false],
       [false, false],

@@ -9,7 +9,7 @@ import {
 /**
  * The write that last set a membership register. The higher rank wins, and within a rank the higher version.
  */
-export interface RegisterWrite extends VersionId {
+export interface MembershipWriteVersion extends VersionId {
   readonly rank: number;
 }
 
@@ -23,11 +23,11 @@ const ranks = {
   binding: { list: 0, opening: 1, word: 2 },
 } as const;
 
-export const highestRank = 2;
+export const highestMembershipWriteRank = 2;
 
 export interface MembershipRegister {
   readonly present: boolean;
-  readonly by: RegisterWrite;
+  readonly by: MembershipWriteVersion;
 }
 
 /** The membership of an address that was never written. Any write overrides it. */
@@ -36,19 +36,19 @@ const unheardOf: MembershipRegister = {
   by: { rank: 0, stamp: 0, origin: '', sequence: 0 },
 };
 
-export interface NodeBinding {
+export interface AddressToNodeBinding {
   /**
    * For a member, undefined means that a replica at the address must join first, unless it was in the initial
    * list. For a non-member, it is the removed incarnation, or the node if it was admitted concurrently.
    */
   readonly node: string | undefined;
-  readonly by: RegisterWrite;
+  readonly by: MembershipWriteVersion;
 }
 
 export interface ReplicaMember {
   readonly address: string;
   readonly presence: MembershipRegister;
-  readonly binding: NodeBinding;
+  readonly binding: AddressToNodeBinding;
 }
 
 /**
@@ -129,12 +129,15 @@ export class ReplicatedMembership {
   }
 }
 
-export function compareRegisterWrites(one: RegisterWrite, two: RegisterWrite): number {
+export function compareMembershipVersions(
+  one: MembershipWriteVersion,
+  two: MembershipWriteVersion,
+): number {
   return one.rank - two.rank || compareVersions(one, two);
 }
 
-function later<R extends { readonly by: RegisterWrite }>(one: R, two: R): R {
-  return compareRegisterWrites(one.by, two.by) > 0 ? one : two;
+function later<R extends { readonly by: MembershipWriteVersion }>(one: R, two: R): R {
+  return compareMembershipVersions(one.by, two.by) > 0 ? one : two;
 }
 
 function registers(
@@ -158,7 +161,7 @@ export function isAwaitingFirstStart({ binding }: ReplicaMember): boolean {
 }
 
 /** Whether the member was bound by a join or by an operator, not by the initial list or a start. */
-export function isExplicitlyBound({ binding }: ReplicaMember): boolean {
+export function isMemberExplicitlyBound({ binding }: ReplicaMember): boolean {
   return binding.by.rank === ranks.binding.word;
 }
 

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { Dot, IncarnationStartRecord } from './record.ts';
+import type { CausalRecordId, IncarnationStartRecord } from './record.ts';
 import { includesRecord, type VersionVector } from './vector.ts';
 
 interface Incarnation {
@@ -9,21 +9,21 @@ interface Incarnation {
   readonly stamp: number;
 }
 
-export interface ResubmittedRange {
+export interface ResubmittedRecordRange {
   readonly upTo: number;
-  readonly by: Dot;
+  readonly by: CausalRecordId;
 }
 
 /**
  * Lets the record `by` substitute for records of another origin that may never arrive. A replica that has
  * `by` treats them as applied: those up to a sequence, or all if the origin was abandoned.
  */
-interface StandIn extends ResubmittedRange {
+interface StandIn extends ResubmittedRecordRange {
   readonly isAbandoned: boolean;
 }
 
 /** Maps incarnations to their nodes, as learnt from each incarnation's first record. */
-export class NodesByIncarnation {
+export class IncarnationToNodeMap {
   readonly #incarnations = new Map<string, Incarnation>();
   readonly #current = new Map<string, Incarnation>();
   /**
@@ -46,12 +46,12 @@ export class NodesByIncarnation {
   }
 
   /** Marks an origin as abandoned: no request waits for its records any more. */
-  abandon(origin: string, by: Dot): void {
+  abandon(origin: string, by: CausalRecordId): void {
     this.#add(origin, { upTo: Number.POSITIVE_INFINITY, by, isAbandoned: true });
   }
 
   /** Records that the origin, which may still continue, counts as applied up to the given sequence. */
-  vouch(origin: string, vouch: ResubmittedRange): void {
+  vouch(origin: string, vouch: ResubmittedRecordRange): void {
     this.#add(origin, { ...vouch, isAbandoned: false });
   }
 
@@ -80,7 +80,7 @@ export class NodesByIncarnation {
   }
 
   /** Whether the version vector includes the record with this id, or the records that resubmitted it. */
-  covers(vector: VersionVector, dot: Dot): boolean {
+  covers(vector: VersionVector, dot: CausalRecordId): boolean {
     return includesRecord(vector, dot) || this.standInFor(vector, dot) !== dot;
   }
 
@@ -88,7 +88,7 @@ export class NodesByIncarnation {
    * Returns the id of the record that substitutes for `dot`: the last of the records that resubmitted it, if
    * `vector` includes them all, followed transitively. Otherwise returns `dot` itself.
    */
-  standInFor(vector: VersionVector, dot: Dot): Dot {
+  standInFor(vector: VersionVector, dot: CausalRecordId): CausalRecordId {
     if (!this.#standIns.has(dot.origin)) return dot;
     let standIn = dot;
     // Each record substitutes for an earlier one. Forged records could form a cycle, so stop at a visited
@@ -103,7 +103,7 @@ export class NodesByIncarnation {
     return standIn;
   }
 
-  #standInsFor(vector: VersionVector, dot: Dot): Dot[] {
+  #standInsFor(vector: VersionVector, dot: CausalRecordId): CausalRecordId[] {
     const isThere = includesRecord(vector, dot);
     return (this.#standIns.get(dot.origin) ?? [])
       .filter(({ upTo, isAbandoned }) => isAbandoned || (!isThere && upTo >= dot.sequence))
@@ -114,11 +114,11 @@ export class NodesByIncarnation {
     return this.#incarnations.values();
   }
 
-  get vouched(): Iterable<readonly [string, ResubmittedRange]> {
+  get vouched(): Iterable<readonly [string, ResubmittedRecordRange]> {
     return this.#ofKind(false);
   }
 
-  get abandoned(): Iterable<readonly [string, Dot]> {
+  get abandoned(): Iterable<readonly [string, CausalRecordId]> {
     return this.#ofKind(true).map(([origin, { by }]) => [origin, by] as const);
   }
 
@@ -138,7 +138,7 @@ function compare(one: StandIn, other: StandIn): number {
   return one.by.sequence - other.by.sequence;
 }
 
-function isNew(passed: Set<string>, { origin, sequence }: Dot): boolean {
+function isNew(passed: Set<string>, { origin, sequence }: CausalRecordId): boolean {
   const name = `${origin}:${sequence}`;
   if (passed.has(name)) return false;
   passed.add(name);

@@ -4,13 +4,13 @@ import { ByteReader, ByteWriter, MalformedBytes } from '../../../foundation/std/
  * Journal entries other than records: this replica's identity, its initial member list, and snapshots being
  * received. Their first bytes are above those of all kinds of record.
  */
-export type JournalNote =
+export type JournalMetadataEntry =
   | ({ readonly note: 'identity' } & ReplicaIdentity)
   | { readonly note: 'list'; readonly addresses: readonly string[] }
   | { readonly note: 'stage-begins' }
   | { readonly note: 'stage'; readonly chunk: Uint8Array }
   /** Merges the staged snapshot into the state or, with a new identity, replaces the state with it. */
-  | { readonly note: 'publish'; readonly rejoins: RejoiningIncarnation | undefined }
+  | { readonly note: 'publish'; readonly rejoins: RejoiningReplicaIdentity | undefined }
   /** The writes quarantined when this incarnation began have been saved to their file. */
   | { readonly note: 'quarantine-kept'; readonly origin: string };
 
@@ -23,7 +23,7 @@ export interface ReplicaIdentity {
   readonly address: string;
 }
 
-export interface RejoiningIncarnation extends ReplicaIdentity {
+export interface RejoiningReplicaIdentity extends ReplicaIdentity {
   /** The hybrid logical timestamp of the incarnation's first record. */
   readonly stamp: number;
   /** The disk's address before it moved, if no replica is there any more. */
@@ -41,11 +41,11 @@ const kinds = {
 } as const;
 const writer = new ByteWriter();
 
-export function isJournalNote(bytes: Uint8Array): boolean {
+export function isJournalMetadataEntry(bytes: Uint8Array): boolean {
   return (bytes[0] ?? 0) >= kinds.identity;
 }
 
-export function encodeJournalNote(note: JournalNote): Uint8Array {
+export function encodeJournalMetadataEntry(note: JournalMetadataEntry): Uint8Array {
   switch (note.note) {
     case 'identity':
       writer.u8(kinds.identity);
@@ -78,14 +78,14 @@ export function encodeJournalNote(note: JournalNote): Uint8Array {
   return writer.take();
 }
 
-export function decodeJournalNote(bytes: Uint8Array): JournalNote {
+export function decodeJournalMetadataEntry(bytes: Uint8Array): JournalMetadataEntry {
   const reader = new ByteReader(bytes);
   const note = readNote(reader, bytes);
   if (note.note !== 'stage') reader.end();
   return note;
 }
 
-function readNote(reader: ByteReader, bytes: Uint8Array): JournalNote {
+function readNote(reader: ByteReader, bytes: Uint8Array): JournalMetadataEntry {
   switch (reader.u8()) {
     case kinds.identity:
       return { note: 'identity', ...readIdentity(reader) };
@@ -106,7 +106,7 @@ function readNote(reader: ByteReader, bytes: Uint8Array): JournalNote {
   }
 }
 
-function readRejoining(reader: ByteReader): RejoiningIncarnation {
+function readRejoining(reader: ByteReader): RejoiningReplicaIdentity {
   const identity = readIdentity(reader);
   const stamp = reader.varint();
   return { ...identity, stamp, leaves: reader.text() || undefined };

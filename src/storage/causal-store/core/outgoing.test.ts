@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { decodeRecords } from '../messages.ts';
-import { claimRecord, parseVector, testId, toEncodedRecord, writeRecord } from '../testing/records.ts';
+import {
+  parseVersionVector,
+  progressReportRecord,
+  testId,
+  testWriteRecord,
+  toEncodedRecord,
+} from '../testing/records.ts';
 import { decodeRecord } from '../wire.ts';
 import { CausalDeliveryQueue } from './intake.ts';
-import { nextBatch, type OutgoingTransfer } from './outgoing.ts';
+import { nextReplicationBatch, type OutgoingRecordTransfer } from './outgoing.ts';
 import { State } from './state.ts';
 
 const own = testId('a');
@@ -16,16 +22,18 @@ function upTo(aheadTo: number): { aheadTo: number; bytesMax: number } {
 /** Returns an intake that has accepted these records, of which the first `durable` are durable. */
 function intakeOf(words: readonly string[], durable: number, value = '1'): CausalDeliveryQueue {
   const intake = new CausalDeliveryQueue(new State());
-  for (const word of words) intake.accept(toEncodedRecord(writeRecord(word, { value })));
+  for (const word of words) intake.accept(toEncodedRecord(testWriteRecord(word, { value })));
   for (let count = 0; count < durable; count++) intake.nextDurable();
   return intake;
 }
 
-function outgoingTo(theirs: string, catchUpEnd: number): OutgoingTransfer {
-  return { epoch: 3, had: new Map(), sent: parseVector(theirs), cursor: 0, catchUpEnd };
+function outgoingTo(theirs: string, catchUpEnd: number): OutgoingRecordTransfer {
+  return { epoch: 3, had: new Map(), sent: parseVersionVector(theirs), cursor: 0, catchUpEnd };
 }
 
-function names(message: ReturnType<typeof nextBatch>): readonly string[] | 'nothing' | 'too-far-behind' {
+function names(
+  message: ReturnType<typeof nextReplicationBatch>,
+): readonly string[] | 'nothing' | 'too-far-behind' {
   if (message === undefined) return 'nothing';
   if (message === 'too-far-behind') return message;
   return decodeRecords(message).records.map((bytes) => {
@@ -38,32 +46,36 @@ describe('nextBatch', () => {
   it('sends the durable records that the peer lacks, once each and in log order', () => {
     const intake = intakeOf(['b1', 'a1', 'b2', 'a2'], 3);
     const outgoing = outgoingTo('b1', 4);
-    expect(names(nextBatch(intake, own, outgoing, upTo(0)))).toEqual(['a1', 'b2']);
-    expect(names(nextBatch(intake, own, outgoing, upTo(0)))).toBe('nothing');
+    expect(names(nextReplicationBatch(intake, own, outgoing, upTo(0)))).toEqual(['a1', 'b2']);
+    expect(names(nextReplicationBatch(intake, own, outgoing, upTo(0)))).toBe('nothing');
     intake.nextDurable();
-    expect(names(nextBatch(intake, own, outgoing, upTo(0)))).toEqual(['a2']);
+    expect(names(nextReplicationBatch(intake, own, outgoing, upTo(0)))).toEqual(['a2']);
   });
 
   it('sends only local records beyond the catch-up range', () => {
     const intake = intakeOf(['b1', 'a1', 'b2', 'a2'], 4);
-    expect(names(nextBatch(intake, own, outgoingTo('', 1), upTo(0)))).toEqual(['b1', 'a1', 'a2']);
+    expect(names(nextReplicationBatch(intake, own, outgoingTo('', 1), upTo(0)))).toEqual([
+      'b1',
+      'a1',
+      'a2',
+    ]);
   });
 
   it('holds back a claim and all later records until the claim is durable', () => {
     const intake = new CausalDeliveryQueue(new State());
-    const records = [writeRecord('a1'), claimRecord('a2', ''), writeRecord('a3')];
+    const records = [testWriteRecord('a1'), progressReportRecord('a2', ''), testWriteRecord('a3')];
     for (const record of records) intake.accept(toEncodedRecord(record));
     const outgoing = outgoingTo('', 0);
-    expect(names(nextBatch(intake, own, outgoing, upTo(3)))).toEqual(['a1']);
-    expect(names(nextBatch(intake, own, outgoing, upTo(3)))).toBe('nothing');
+    expect(names(nextReplicationBatch(intake, own, outgoing, upTo(3)))).toEqual(['a1']);
+    expect(names(nextReplicationBatch(intake, own, outgoing, upTo(3)))).toBe('nothing');
     for (let count = 0; count < 2; count++) intake.nextDurable();
-    expect(names(nextBatch(intake, own, outgoing, upTo(3)))).toEqual(['a2', 'a3']);
+    expect(names(nextReplicationBatch(intake, own, outgoing, upTo(3)))).toEqual(['a2', 'a3']);
   });
 
   it('sends replicated writes before they are durable and requests an acknowledgement', () => {
     const intake = intakeOf(['a1', 'a2', 'a3'], 1);
     const outgoing = outgoingTo('', 0);
-    const message = nextBatch(intake, own, outgoing, upTo(2));
+    const message = nextReplicationBatch(intake, own, outgoing, upTo(2));
     expect(names(message)).toEqual(['a1', 'a2']);
     expect(message instanceof Uint8Array && decodeRecords(message)).toMatchObject({
       epoch: 3,
@@ -71,7 +83,7 @@ describe('nextBatch', () => {
     });
     intake.nextDurable();
     intake.nextDurable();
-    const rest = nextBatch(intake, own, outgoing, upTo(2));
+    const rest = nextReplicationBatch(intake, own, outgoing, upTo(2));
     expect(names(rest)).toEqual(['a3']);
     expect(rest instanceof Uint8Array && decodeRecords(rest).wantsAck).toBe(false);
   });
@@ -81,19 +93,19 @@ describe('nextBatch', () => {
     const intake = intakeOf(words, 40, 'x'.repeat(20_000));
     const outgoing = outgoingTo('', 0);
     let sent = 0;
-    for (let message = nextBatch(intake, own, outgoing, upTo(0)); message !== undefined; ) {
+    for (let message = nextReplicationBatch(intake, own, outgoing, upTo(0)); message !== undefined; ) {
       expect(message instanceof Uint8Array && message.byteLength).toBeLessThan(
         limits.batchBytesMax + 21_000,
       );
       sent += names(message).length;
-      message = nextBatch(intake, own, outgoing, upTo(0));
+      message = nextReplicationBatch(intake, own, outgoing, upTo(0));
     }
     expect(sent).toBe(40);
   });
 
   it('reports too-far-behind when the position of the peer was trimmed from the log', () => {
     const intake = intakeOf(['a1', 'a2'], 2);
-    intake.log.trim(parseVector('a1'));
-    expect(names(nextBatch(intake, own, outgoingTo('', 0), upTo(0)))).toBe('too-far-behind');
+    intake.log.trim(parseVersionVector('a1'));
+    expect(names(nextReplicationBatch(intake, own, outgoingTo('', 0), upTo(0)))).toBe('too-far-behind');
   });
 });

@@ -1,9 +1,9 @@
 import { encodeRecords } from '../messages.ts';
 import type { CausalDeliveryQueue } from './intake.ts';
-import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
+import { advanceVersionVector, type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 /** A transfer in progress to a peer that has pulled the records it lacks. */
-export interface OutgoingTransfer {
+export interface OutgoingRecordTransfer {
   readonly epoch: number;
   /** The peer's version vector when it pulled. It may have dropped records that were sent since. */
   readonly had: VersionVector;
@@ -20,10 +20,10 @@ export interface OutgoingTransfer {
  * also wait for other disks. They are in log order, so a peer gets dependencies first. A claim tells peers
  * that records are durable, so neither it nor any later record is sent before it is durable itself.
  */
-export function nextBatch(
+export function nextReplicationBatch(
   intake: CausalDeliveryQueue,
   own: string,
-  outgoing: OutgoingTransfer,
+  outgoing: OutgoingRecordTransfer,
   { aheadTo, bytesMax }: { readonly aheadTo: number; readonly bytesMax: number },
 ): Uint8Array | 'too-far-behind' | undefined {
   const { log, durableEnd } = intake;
@@ -37,8 +37,8 @@ export function nextBatch(
     if (!isOwn && outgoing.cursor >= outgoing.catchUpEnd) continue;
     const isAhead = isOwn && record.sequence <= aheadTo;
     if (outgoing.cursor >= durableEnd && !(isAhead && record.kind === 'write')) break;
-    if (record.sequence <= sequenceOf(outgoing.sent, record.origin)) continue;
-    raiseSequence(outgoing.sent, record.origin, record.sequence);
+    if (record.sequence <= versionVectorEntryOf(outgoing.sent, record.origin)) continue;
+    advanceVersionVector(outgoing.sent, record.origin, record.sequence);
     records.push(bytes);
     size += bytes.byteLength;
     wantsAck ||= isAhead;

@@ -1,15 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import type { GreetingVerdict, PeerGreeting, VerdictMessage } from '../messages.ts';
+import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } from '../messages.ts';
 import {
-  claimRecord,
   incarnationStartRecord,
   memberChangeRecord,
-  parseDot,
-  parseVector,
+  parseRecordId,
+  parseVersionVector,
+  progressReportRecord,
   testId,
 } from '../testing/records.ts';
 import { PeerState } from './peer.ts';
-import { decidePeerAdmission, findForgottenClaim, mustRejoin, verdictOnPeer } from './peer-admission.ts';
+import {
+  buildHandshakeVerdict,
+  decidePeerAdmission,
+  findRecordLostByPeer,
+  mustRejoin,
+} from './peer-admission.ts';
 import type { StoreRecord } from './record.ts';
 import { State } from './state.ts';
 
@@ -23,19 +28,19 @@ function stateOf(records: readonly StoreRecord[], list: readonly string[] = [x, 
   return state;
 }
 
-function greetingOf(greeting: Partial<PeerGreeting> = {}): PeerGreeting {
-  const { applied = parseVector('') } = greeting;
+function greetingOf(greeting: Partial<PeerHandshakeMessage> = {}): PeerHandshakeMessage {
+  const { applied = parseVersionVector('') } = greeting;
   return { group: 0, address: x, node: testId('a'), start: 1, origin: testId('a'), ...greeting, applied };
 }
 
 function judged(
   state: State,
-  greeting: PeerGreeting | undefined,
+  greeting: PeerHandshakeMessage | undefined,
   there: readonly string[] = [],
-): GreetingVerdict {
+): HandshakeVerdict {
   const peer = new PeerState(x);
   peer.greeting = greeting;
-  peer.forgotten = greeting === undefined ? undefined : findForgottenClaim(state, greeting);
+  peer.forgotten = greeting === undefined ? undefined : findRecordLostByPeer(state, greeting);
   return decidePeerAdmission({ state, group: 0 }, peer, (address) => there.includes(address));
 }
 
@@ -51,7 +56,7 @@ describe('the judgement of a greeting', () => {
     [
       'is open for the node bound to the address',
       stateOf([opened]),
-      greetingOf({ applied: parseVector('a1') }),
+      greetingOf({ applied: parseVersionVector('a1') }),
       'open',
     ],
     ['is rejoin for a different node at the address', stateOf([opened]), other, 'rejoin'],
@@ -92,24 +97,24 @@ describe('the judgement of a greeting', () => {
     ],
     [
       'is restored for a node that has less than it claimed',
-      stateOf([opened, claimRecord('a4', 'b1')]),
-      greetingOf({ applied: parseVector('a3 b1') }),
+      stateOf([opened, progressReportRecord('a4', 'b1')]),
+      greetingOf({ applied: parseVersionVector('a3 b1') }),
       'restored',
     ],
     [
       'is open for a node that has all that it claimed',
-      stateOf([opened, claimRecord('a4', 'b1')]),
-      greetingOf({ applied: parseVector('a4 b1') }),
+      stateOf([opened, progressReportRecord('a4', 'b1')]),
+      greetingOf({ applied: parseVersionVector('a4 b1') }),
       'open',
     ],
     [
       'is restored for a node that lacks the claims of its previous incarnation',
       stateOf([
         opened,
-        claimRecord('a4', 'b1'),
+        progressReportRecord('a4', 'b1'),
         incarnationStartRecord('d1', { address: x, node: testId('a'), start: 2 }),
       ]),
-      greetingOf({ origin: testId('d'), start: 2, applied: parseVector('a3 d1') }),
+      greetingOf({ origin: testId('d'), start: 2, applied: parseVersionVector('a3 d1') }),
       'restored',
     ],
   ] as const)('%s', (_, state, greeting, judgement) => {
@@ -119,7 +124,7 @@ describe('the judgement of a greeting', () => {
 
 describe('a node that greets from a new address', () => {
   const elsewhere = stateOf([incarnationStartRecord('a1', { address: y })], [y]);
-  const moved = greetingOf({ origin: testId('d'), start: 2, applied: parseVector('a1 d1') });
+  const moved = greetingOf({ origin: testId('d'), start: 2, applied: parseVersionVector('a1 d1') });
 
   it('a moved node is accepted when its old address is not connected', () => {
     expect(judged(elsewhere, moved)).toBe('open');
@@ -130,7 +135,10 @@ describe('a node that greets from a new address', () => {
   });
 
   it('a moved node is judged restored from a backup when it lacks what it claimed', () => {
-    const claimed = stateOf([incarnationStartRecord('a1', { address: y }), claimRecord('a2', 'b1')], [y]);
+    const claimed = stateOf(
+      [incarnationStartRecord('a1', { address: y }), progressReportRecord('a2', 'b1')],
+      [y],
+    );
     expect(judged(claimed, moved)).toBe('restored');
   });
 
@@ -146,15 +154,18 @@ const later = { rank: 2, stamp: 60, origin: testId('c'), sequence: 1 };
 const earlier = { ...later, stamp: 40 };
 const knowsNothing = { listed: false, presenceBy: undefined, bindingBy: undefined, forgotten: undefined };
 
-function verdict(judgement: GreetingVerdict, rest: Partial<VerdictMessage> = {}): VerdictMessage {
+function verdict(
+  judgement: HandshakeVerdict,
+  rest: Partial<HandshakeVerdictMessage> = {},
+): HandshakeVerdictMessage {
   const forgotten = undefined;
   return { judgement, listed: true, presenceBy: earlier, bindingBy: earlier, forgotten, ...rest };
 }
 
-function peerAt(address: string, judgement: GreetingVerdict): PeerState {
+function peerAt(address: string, judgement: HandshakeVerdict): PeerState {
   const peer = new PeerState(address);
   peer.judgement = judgement;
-  peer.forgotten = parseDot('a7');
+  peer.forgotten = parseRecordId('a7');
   return peer;
 }
 
@@ -169,15 +180,15 @@ describe('a verdict', () => {
     ],
     [
       'of restored is ignored by a replica that has the supposedly lost record',
-      stateOf([letIn, claimRecord('a7', 'b1')]),
-      verdict('restored', { forgotten: parseDot('a7') }),
+      stateOf([letIn, progressReportRecord('a7', 'b1')]),
+      verdict('restored', { forgotten: parseRecordId('a7') }),
       false,
       false,
     ],
     [
       'of restored forces a rejoin of a replica that lacks the lost record',
-      stateOf([letIn, claimRecord('a6', 'b1')]),
-      verdict('restored', { forgotten: parseDot('a7') }),
+      stateOf([letIn, progressReportRecord('a6', 'b1')]),
+      verdict('restored', { forgotten: parseRecordId('a7') }),
       false,
       true,
     ],
@@ -227,17 +238,17 @@ describe('a verdict', () => {
   it('a verdict includes the membership versions that it was based on', () => {
     const state = stateOf([letIn]);
     const { presence, binding } = state.members.get(x) ?? {};
-    expect(verdictOnPeer(state, peerAt(x, 'open'))).toEqual({
+    expect(buildHandshakeVerdict(state, peerAt(x, 'open'))).toEqual({
       judgement: 'open',
       forgotten: undefined,
       listed: true,
       presenceBy: presence?.by,
       bindingBy: binding?.by,
     });
-    expect(verdictOnPeer(state, peerAt('nobody:1', 'rejoin'))).toEqual({
+    expect(buildHandshakeVerdict(state, peerAt('nobody:1', 'rejoin'))).toEqual({
       judgement: 'rejoin',
       ...knowsNothing,
     });
-    expect(verdictOnPeer(state, peerAt(x, 'restored')).forgotten).toEqual(parseDot('a7'));
+    expect(buildHandshakeVerdict(state, peerAt(x, 'restored')).forgotten).toEqual(parseRecordId('a7'));
   });
 });

@@ -1,15 +1,15 @@
-import type { GreetingVerdict, PeerGreeting, VerdictMessage } from '../messages.ts';
+import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } from '../messages.ts';
 import {
-  compareRegisterWrites,
+  compareMembershipVersions,
   isAwaitingFirstStart,
-  isExplicitlyBound,
+  isMemberExplicitlyBound,
   type ReplicaMember,
 } from './members.ts';
 import type { ReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
-import type { Dot } from './record.ts';
+import type { CausalRecordId } from './record.ts';
 import type { State } from './state.ts';
-import { includesRecord, sequenceOf } from './vector.ts';
+import { includesRecord, versionVectorEntryOf } from './vector.ts';
 
 /**
  * Decides whether to accept records from a replica that has sent its greeting. It must be a member, and still
@@ -21,7 +21,7 @@ export function decidePeerAdmission(
   { address, greeting, forgotten }: PeerState,
   /** Whether a replica is connected from that address now. */
   isThere: (address: string) => boolean,
-): GreetingVerdict {
+): HandshakeVerdict {
   if (greeting === undefined || greeting.group !== group) return 'foreign';
   const member = state.members.get(address);
   if (member === undefined || !member.presence.present) {
@@ -62,19 +62,22 @@ function hasMoved(
 }
 
 /** Returns a record that the peer once reported as applied, but that its greeting shows it no longer has. */
-export function findForgottenClaim(state: State, greeting: PeerGreeting): Dot | undefined {
+export function findRecordLostByPeer(
+  state: State,
+  greeting: PeerHandshakeMessage,
+): CausalRecordId | undefined {
   for (const { origin, node } of state.nodes.lives) {
     if (node !== greeting.node) continue;
     const sequence = state.claims.latest(origin);
-    if (sequence > sequenceOf(greeting.applied, origin)) return { origin, sequence };
+    if (sequence > versionVectorEntryOf(greeting.applied, origin)) return { origin, sequence };
   }
   return undefined;
 }
 
-export function verdictOnPeer(
+export function buildHandshakeVerdict(
   state: State,
   { address, judgement = 'foreign', forgotten }: PeerState,
-): VerdictMessage {
+): HandshakeVerdictMessage {
   const member = state.members.get(address);
   return {
     judgement,
@@ -90,7 +93,7 @@ export function verdictOnPeer(
  * replica's newer claim with its older greeting. By causality, a replica that has a claim record also has
  * every record that the claim reports.
  */
-export function confirmsLostRecords(state: State, { forgotten }: VerdictMessage): boolean {
+export function hasLostReportedRecords(state: State, { forgotten }: HandshakeVerdictMessage): boolean {
   return forgotten === undefined || !includesRecord(state.applied, forgotten);
 }
 
@@ -99,8 +102,8 @@ export function confirmsLostRecords(state: State, { forgotten }: VerdictMessage)
  * the unaware side was away while the other was admitted, and can learn of it only by joining.
  */
 export function isMembershipOneSided(
-  ofOther: GreetingVerdict | undefined,
-  byOther: VerdictMessage | undefined,
+  ofOther: HandshakeVerdict | undefined,
+  byOther: HandshakeVerdictMessage | undefined,
 ): boolean {
   return ofOther === 'rejoin' && byOther?.judgement === 'open';
 }
@@ -115,10 +118,10 @@ export function mustRejoin(
   state: State,
   own: ReplicaIdentity,
   other: string,
-  verdict: VerdictMessage,
+  verdict: HandshakeVerdictMessage,
   isLost: boolean,
 ): boolean {
-  if (verdict.judgement === 'restored') return confirmsLostRecords(state, verdict);
+  if (verdict.judgement === 'restored') return hasLostReportedRecords(state, verdict);
   if (verdict.judgement !== 'rejoin') return false;
   const mine = state.members.get(own.address);
   if (mine === undefined || !mine.presence.present) return true;
@@ -128,6 +131,8 @@ export function mustRejoin(
   const theirs = state.members.get(other);
   const isInvited = theirs?.presence.present === true && !isAwaitingFirstStart(theirs);
   if (isInvited && !verdict.listed && verdict.presenceBy === undefined) return false;
-  if (!isExplicitlyBound(mine)) return true;
-  return verdict.bindingBy !== undefined && compareRegisterWrites(verdict.bindingBy, mine.binding.by) > 0;
+  if (!isMemberExplicitlyBound(mine)) return true;
+  return (
+    verdict.bindingBy !== undefined && compareMembershipVersions(verdict.bindingBy, mine.binding.by) > 0
+  );
 }

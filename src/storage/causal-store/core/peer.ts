@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
-import type { GreetingVerdict, PeerGreeting, VerdictMessage } from '../messages.ts';
-import type { OutgoingTransfer } from './outgoing.ts';
-import type { Dot } from './record.ts';
+import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } from '../messages.ts';
+import type { OutgoingRecordTransfer } from './outgoing.ts';
+import type { CausalRecordId } from './record.ts';
 
 /** This replica's state about one peer. All times are on the local monotonic clock. */
 export class PeerState {
@@ -11,14 +11,14 @@ export class PeerState {
   lastHeardMs: number | undefined;
   /** When the peer fell silent. Undefined while its messages arrive. */
   silentSinceMs: number | undefined;
-  greeting: Omit<PeerGreeting, 'applied'> | undefined;
+  greeting: Omit<PeerHandshakeMessage, 'applied'> | undefined;
   /** The peer's incarnation in its latest greeting, on this connection or an earlier one. */
   lastOrigin: string | undefined;
   /**
    * A record that the peer once reported as applied but lacked in its greeting, which shows that its disk is
    * an old copy.
    */
-  forgotten: Dot | undefined;
+  forgotten: CausalRecordId | undefined;
   /**
    * Whether the greeting was sent again because the peer decided on an outdated one. This happens once per
    * connection.
@@ -28,8 +28,8 @@ export class PeerState {
    * This replica's decision on whether to accept the peer's records. The next field is the peer's decision
    * about this replica.
    */
-  judgement: GreetingVerdict | undefined;
-  verdict: VerdictMessage | undefined;
+  judgement: HandshakeVerdict | undefined;
+  verdict: HandshakeVerdictMessage | undefined;
 
   /** The receiving side: records are accepted only after a pull, and only if they carry this epoch. */
   epoch = 0;
@@ -45,7 +45,7 @@ export class PeerState {
   acknowledged = 0;
 
   /** The sending side: the transfer in progress to this peer. */
-  outgoing: OutgoingTransfer | undefined;
+  outgoing: OutgoingRecordTransfer | undefined;
   /** The highest sequence of this incarnation that the peer has acknowledged as durable. */
   acked = 0;
   /** A snapshot is being sent to the peer. */

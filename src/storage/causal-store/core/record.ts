@@ -2,7 +2,7 @@
  * The records that replicas exchange and journal. Every record has a dot: its position in the stream of its
  * origin, which is one incarnation of one node. Within a stream, sequences run from 1 without gaps.
  */
-export interface Dot {
+export interface CausalRecordId {
   /** An incarnation: 16 hexadecimal digits, drawn at random at every start. */
   readonly origin: string;
   /** The position in the origin's stream, starting at 1. */
@@ -13,17 +13,17 @@ export interface Dot {
  * Orders two values of one key identically on all replicas: the higher timestamp wins, then the higher record
  * id (dot). Both are those of the original write; a value that a rejoining replica resubmits keeps them.
  */
-export interface VersionId extends Dot {
+export interface VersionId extends CausalRecordId {
   /** Hybrid logical time (Kulkarni et al. 2014): milliseconds of the wall clock times 1024, or later. */
   readonly stamp: number;
 }
 
-interface RecordHead extends Dot {
+interface RecordHead extends CausalRecordId {
   /** The shard group that the record belongs to. */
   readonly group: number;
   readonly stamp: number;
   /** The records that must be applied before this one, besides the earlier ones of its own stream. */
-  readonly dependencies: readonly Dot[];
+  readonly dependencies: readonly CausalRecordId[];
 }
 
 /** @internal Sets a key to a JSON value, or deletes it and leaves a tombstone. */
@@ -39,7 +39,7 @@ export interface Write extends RecordHead {
  * A record without a value that says what its origin has applied: its dependencies are those entries of
  * the origin's version vector that have changed since its last claim.
  */
-export interface ProgressClaim extends RecordHead {
+export interface ProgressReportRecord extends RecordHead {
   readonly kind: 'claim';
   /**
    * Whether only other claim records (announcements of what a replica has applied) were applied since the
@@ -69,7 +69,7 @@ export interface IncarnationStartRecord extends RecordHead {
    * Records of other nodes' incarnations that were applied here but that the other replicas lacked, and may
    * never get. They count as applied at any replica that has the resubmitted records.
    */
-  readonly vouches: readonly Dot[];
+  readonly vouches: readonly CausalRecordId[];
   readonly handsIn: number;
 }
 
@@ -91,7 +91,7 @@ export interface MemberChange extends RecordHead {
 }
 
 /** @internal */
-export type StoreRecord = Write | ProgressClaim | IncarnationStartRecord | MemberChange;
+export type StoreRecord = Write | ProgressReportRecord | IncarnationStartRecord | MemberChange;
 
 /** A record with its wire form, which journal, log and network share. */
 export interface EncodedRecord {

@@ -1,15 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import {
   incarnationStartRecord,
-  parseDot,
-  parseDots,
-  parseVector,
+  parseRecordId,
+  parseRecordIds,
+  parseVersionVector,
   testId,
-  writeRecord,
+  testWriteRecord,
 } from '../testing/records.ts';
 import { versionOf } from './record.ts';
 import { planRejoin } from './rejoin.ts';
-import { emptyStagedSnapshot, SnapshotScan, type StagedSnapshot, stageChunk } from './scan.ts';
+import {
+  emptyStagedSnapshot,
+  IncrementalSnapshotScan,
+  type StagedSnapshot,
+  stageSnapshotChunk,
+} from './scan.ts';
 import { State } from './state.ts';
 
 const was = { node: testId('1'), start: 2, origin: testId('a'), address: 'x:1' };
@@ -21,7 +26,7 @@ const becomes = {
 /** Returns the peers' state as a staged snapshot. */
 function snapshotOf(state: State): StagedSnapshot {
   const staged = emptyStagedSnapshot();
-  stageChunk(staged, new SnapshotScan(state).next() ?? Buffer.alloc(0));
+  stageSnapshotChunk(staged, new IncrementalSnapshotScan(state).next() ?? Buffer.alloc(0));
   return staged;
 }
 
@@ -30,14 +35,14 @@ function common(): State {
   const state = new State();
   state.apply(incarnationStartRecord('b1', { stamp: 1 }));
   state.apply(incarnationStartRecord('a1', { node: was.node, start: 2, stamp: 1 }));
-  state.apply(writeRecord('b2', { key: 'k', stamp: 10 }));
+  state.apply(testWriteRecord('b2', { key: 'k', stamp: 10 }));
   return state;
 }
 
 /** Prepares a rejoin in which only the replica has the writes `own` and only its peers have `theirs`. */
 function comeBack(
-  own: readonly ReturnType<typeof writeRecord>[],
-  theirs: readonly ReturnType<typeof writeRecord>[],
+  own: readonly ReturnType<typeof testWriteRecord>[],
+  theirs: readonly ReturnType<typeof testWriteRecord>[],
 ) {
   const old = common();
   const others = common();
@@ -52,50 +57,56 @@ function comeBack(
 
 describe('a rejoining replica', () => {
   it('opens a new incarnation that depends on all records of its peers', () => {
-    const { records, state } = comeBack([writeRecord('a2', { stamp: 20 })], []).back();
+    const { records, state } = comeBack([testWriteRecord('a2', { stamp: 20 })], []).back();
     expect(records[0]).toMatchObject({
       kind: 'opening',
       origin: testId('f'),
       sequence: 1,
       stamp: 100,
-      dependencies: parseDots('b2 a1'),
+      dependencies: parseRecordIds('b2 a1'),
       node: testId('2'),
       abandons: [testId('a')],
     });
-    expect(state.covers(parseDot('a2'))).toBe(true);
+    expect(state.covers(parseRecordId('a2'))).toBe(true);
   });
 
   it('resubmits a winning write with its original version', () => {
-    const mine = writeRecord('a2', { stamp: 20 });
+    const mine = testWriteRecord('a2', { stamp: 20 });
     const { records, state } = comeBack([mine], []).back();
     expect(records[1]).toMatchObject({ kind: 'write', origin: testId('f'), sequence: 2, stamp: 100 });
-    expect(records[1] && versionOf(records[1])).toEqual({ stamp: 20, ...parseDot('a2') });
+    expect(records[1] && versionOf(records[1])).toEqual({ stamp: 20, ...parseRecordId('a2') });
     expect(state.table.get('k')?.value).toBe(mine.value);
   });
 
   it('discards a write that loses to a newer value or tombstone', () => {
-    const value = comeBack([writeRecord('a2', { stamp: 20 })], [writeRecord('b3', { stamp: 30 })]).back();
+    const value = comeBack(
+      [testWriteRecord('a2', { stamp: 20 })],
+      [testWriteRecord('b3', { stamp: 30 })],
+    ).back();
     expect([value.records.length, value.quarantined]).toEqual([1, []]);
     expect(value.state.table.get('k')?.value).toBe('"b3"');
     const deleted = comeBack(
-      [writeRecord('a2', { stamp: 20 })],
-      [writeRecord('b3', { stamp: 30, value: undefined })],
+      [testWriteRecord('a2', { stamp: 20 })],
+      [testWriteRecord('b3', { stamp: 30, value: undefined })],
     ).back();
     expect([deleted.records.length, deleted.quarantined]).toEqual([1, []]);
   });
 
   it('drops a key whose tombstone was collected in its absence', () => {
-    const { others, back } = comeBack([], [writeRecord('b3', { stamp: 30, value: undefined })]);
-    others.table.collect(parseVector('b3'));
+    const { others, back } = comeBack([], [testWriteRecord('b3', { stamp: 30, value: undefined })]);
+    others.table.collect(parseVersionVector('b3'));
     const { state, records, quarantined } = back();
     expect(state.table.get('k')).toBeUndefined();
     expect([records.length, quarantined]).toEqual([1, []]);
   });
 
   it('quarantines writes older than the tombstone horizon and resubmits newer ones', () => {
-    const mine = [writeRecord('a2', { key: 'k', stamp: 20 }), writeRecord('a3', { key: 'l', stamp: 40 })];
-    const { others, back } = comeBack(mine, [writeRecord('b3', { stamp: 30, value: undefined })]);
-    others.table.collect(parseVector('b3'));
+    const mine = [
+      testWriteRecord('a2', { key: 'k', stamp: 20 }),
+      testWriteRecord('a3', { key: 'l', stamp: 40 }),
+    ];
+    const { others, back } = comeBack(mine, [testWriteRecord('b3', { stamp: 30, value: undefined })]);
+    others.table.collect(parseVersionVector('b3'));
     const { state, records, quarantined } = back();
     expect(quarantined).toEqual([{ key: 'k', value: '"a2"', stamp: 20, dot: `${testId('a')}:2` }]);
     expect(records.slice(1).map((each) => each.kind === 'write' && each.key)).toEqual(['l']);
@@ -103,47 +114,57 @@ describe('a rejoining replica', () => {
   });
 
   it('resubmits deletes, including those of keys that its peers do not have yet', () => {
-    const wins = comeBack([writeRecord('a2', { stamp: 20, value: undefined })], []).back();
+    const wins = comeBack([testWriteRecord('a2', { stamp: 20, value: undefined })], []).back();
     expect(wins.state.table.get('k')?.value).toBeUndefined();
     expect(wins.records).toHaveLength(2);
     // Its next write may depend on the delete, so it must never be visible together with the deleted value.
-    const early = comeBack([writeRecord('a2', { key: 'other', stamp: 20, value: undefined })], []).back();
+    const early = comeBack(
+      [testWriteRecord('a2', { key: 'other', stamp: 20, value: undefined })],
+      [],
+    ).back();
     expect(early.records).toHaveLength(2);
-    early.state.apply(writeRecord('b3', { key: 'other', stamp: 11 }));
+    early.state.apply(testWriteRecord('b3', { key: 'other', stamp: 11 }));
     expect(early.state.table.get('other')?.value).toBeUndefined();
   });
 
   it('vouches for third-party records that its peers lack, so that no token waits for them', () => {
     const { back, others } = comeBack(
-      [writeRecord('a2', { stamp: 20 }), writeRecord('b3', { key: 'o', stamp: 12 })],
+      [testWriteRecord('a2', { stamp: 20 }), testWriteRecord('b3', { key: 'o', stamp: 12 })],
       [],
     );
     const { records, state } = back();
-    expect(records[0]).toMatchObject({ abandons: [testId('a')], vouches: parseDots('b3'), handsIn: 2 });
-    expect(state.covers(parseDot('b3'))).toBe(true);
+    expect(records[0]).toMatchObject({
+      abandons: [testId('a')],
+      vouches: parseRecordIds('b3'),
+      handsIn: 2,
+    });
+    expect(state.covers(parseRecordId('b3'))).toBe(true);
     for (const each of records) others.apply(each);
-    expect(others.coversAll(parseDots('a2 b3'))).toBe(true);
+    expect(others.coversAll(parseRecordIds('a2 b3'))).toBe(true);
     expect(others.table.get('o')?.value).toBe('"b3"');
-    expect(others.covers(parseDot('b4'))).toBe(false);
+    expect(others.covers(parseRecordId('b4'))).toBe(false);
     // The replica rejoins again, with peers that never saw the first rejoin.
     const again = { ...becomes, node: testId('3'), origin: testId('e'), stamp: 200 };
     const second = planRejoin(state, snapshotOf(common()), becomes, again);
-    expect(second.records[0]).toMatchObject({ vouches: parseDots('b3') });
+    expect(second.records[0]).toMatchObject({ vouches: parseRecordIds('b3') });
   });
 
   it('keeps original versions and abandoned incarnations across a second rejoin', () => {
-    const first = comeBack([writeRecord('a2', { stamp: 20 })], []).back();
+    const first = comeBack([testWriteRecord('a2', { stamp: 20 })], []).back();
     const again = { ...becomes, node: testId('3'), origin: testId('e'), stamp: 200 };
     const second = planRejoin(first.state, snapshotOf(common()), becomes, again);
-    expect(second.records[1] && versionOf(second.records[1])).toEqual({ stamp: 20, ...parseDot('a2') });
+    expect(second.records[1] && versionOf(second.records[1])).toEqual({
+      stamp: 20,
+      ...parseRecordId('a2'),
+    });
     const others = common();
     for (const each of second.records) others.apply(each);
-    expect(others.coversAll(parseDots('a2 f2'))).toBe(true);
+    expect(others.coversAll(parseRecordIds('a2 f2'))).toBe(true);
     expect(others.table.get('k')?.value).toBe('"a2"');
   });
 
   it('produces the same records from the same state', () => {
-    const mine = [5, 3, 4, 2].map((n) => writeRecord(`a${n}`, { key: `k${n}`, stamp: 20 + n }));
+    const mine = [5, 3, 4, 2].map((n) => testWriteRecord(`a${n}`, { key: `k${n}`, stamp: 20 + n }));
     const { back } = comeBack(mine, []);
     expect(back().records).toEqual(back().records);
     const shuffledBack = comeBack(mine.toReversed(), []).back();
@@ -152,8 +173,8 @@ describe('a rejoining replica', () => {
   });
 
   it('converges with peers that apply its resubmitted records', () => {
-    const mine = [writeRecord('a2', { stamp: 20 }), writeRecord('a3', { key: 'l', stamp: 5 })];
-    const { others, back } = comeBack(mine, [writeRecord('b3', { key: 'm', stamp: 15 })]);
+    const mine = [testWriteRecord('a2', { stamp: 20 }), testWriteRecord('a3', { key: 'l', stamp: 5 })];
+    const { others, back } = comeBack(mine, [testWriteRecord('b3', { key: 'm', stamp: 15 })]);
     const { state, records } = back();
     for (const each of records) others.apply(each);
     const keys = (of: State): unknown[] =>

@@ -1,9 +1,9 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { Quarantined } from './events.ts';
-import type { RejoiningIncarnation, ReplicaIdentity } from './notes.ts';
+import type { RejoiningReplicaIdentity, ReplicaIdentity } from './notes.ts';
 import {
+  type CausalRecordId,
   compareVersions,
-  type Dot,
   type IncarnationStartRecord,
   type StoreRecord,
   versionOf,
@@ -11,8 +11,8 @@ import {
 } from './record.ts';
 import type { StagedSnapshot } from './scan.ts';
 import { State } from './state.ts';
-import { judgeStaleWrite } from './table.ts';
-import { includesRecord, raiseSequence, recordIdsOf, sequenceOf } from './vector.ts';
+import { resolveStaleWrite } from './table.ts';
+import { advanceVersionVector, includesRecord, recordIdsOf, versionVectorEntryOf } from './vector.ts';
 
 export interface RejoinResult {
   readonly state: State;
@@ -35,7 +35,7 @@ export function planRejoin(
   old: State,
   staged: StagedSnapshot,
   was: ReplicaIdentity,
-  becomes: RejoiningIncarnation & { group: number },
+  becomes: RejoiningReplicaIdentity & { group: number },
 ): RejoinResult {
   const header = must(staged.header, 'the end of a published snapshot');
   const state = new State();
@@ -45,7 +45,7 @@ export function planRejoin(
   const again: Write[] = [];
   const quarantined: Quarantined[] = [];
   for (const write of surplusOf(old, header.applied)) {
-    const verdict = judgeStaleWrite(write, state.table.get(write.key), header.horizon);
+    const verdict = resolveStaleWrite(write, state.table.get(write.key), header.horizon);
     if (verdict === 'wins') again.push(write);
     else if (verdict === 'undecidable') quarantined.push(setAside(write));
   }
@@ -92,7 +92,10 @@ function abandonedBy(old: State, was: ReplicaIdentity, covered: ReadonlyMap<stri
   // If the other replicas lack the record that marked an origin as abandoned, it must be marked again.
   for (const [origin, by] of old.nodes.abandoned) if (!includesRecord(covered, by)) abandoned.add(origin);
   for (const { origin, node } of old.nodes.lives) {
-    if (node === was.node && sequenceOf(old.applied, origin) > sequenceOf(covered, origin)) {
+    if (
+      node === was.node &&
+      versionVectorEntryOf(old.applied, origin) > versionVectorEntryOf(covered, origin)
+    ) {
       abandoned.add(origin);
     }
   }
@@ -107,11 +110,11 @@ function vouchedBy(
   old: State,
   covered: ReadonlyMap<string, number>,
   abandons: readonly string[],
-): readonly Dot[] {
+): readonly CausalRecordId[] {
   const upTo = new Map<string, number>();
   const vouch = (origin: string, sequence: number): void => {
-    if (sequence > sequenceOf(covered, origin) && !abandons.includes(origin))
-      raiseSequence(upTo, origin, sequence);
+    if (sequence > versionVectorEntryOf(covered, origin) && !abandons.includes(origin))
+      advanceVersionVector(upTo, origin, sequence);
   };
   for (const [origin, sequence] of old.applied) vouch(origin, sequence);
   for (const [origin, { upTo: sequence, by }] of old.nodes.vouched) {

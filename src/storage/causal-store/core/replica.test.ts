@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { encodePull, encodeRecords, messageKinds } from '../messages.ts';
+import { encodePullRecordsRequest, encodeRecords, messageKinds } from '../messages.ts';
 import { ManualReplicaNetwork } from '../testing/core-network.ts';
-import { parseDots, parseVector, testId, toEncodedRecord, writeRecord } from '../testing/records.ts';
+import {
+  parseRecordIds,
+  parseVersionVector,
+  testId,
+  testWriteRecord,
+  toEncodedRecord,
+} from '../testing/records.ts';
 import type { StoreRecord } from './record.ts';
-import { SnapshotScan } from './scan.ts';
+import { IncrementalSnapshotScan } from './scan.ts';
 
 const a = 'a:1';
 const b = 'b:1';
@@ -112,9 +118,9 @@ describe('a write', () => {
 it('a waiting read, unlike a delete, proceeds when its token becomes durable on a full disk', () => {
   const network = linked();
   const ask = (kind: 'get' | 'delete', token: string): void => {
-    network.do(b, { type: 'request', request: { kind, id: kind, key: 'k', token: parseDots(token) } });
+    network.do(b, { type: 'request', request: { kind, id: kind, key: 'k', token: parseRecordIds(token) } });
   };
-  say(network, a, b, [writeRecord('c1')]);
+  say(network, a, b, [testWriteRecord('c1')]);
   ask('get', 'c1');
   ask('delete', 'c1');
   network.do(b, { type: 'disk', refusing: 'full' });
@@ -172,7 +178,7 @@ describe('a write during snapshot publication', () => {
     const { epoch } = network.replica(a).exchange.known(b);
     const incoming = { from: b, epoch, isWhole: false };
     network.do(a, { type: 'snapshot-begins', incoming });
-    const scan = new SnapshotScan(network.replica(b).ledger.state);
+    const scan = new IncrementalSnapshotScan(network.replica(b).ledger.state);
     for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
       network.do(a, { type: 'snapshot-chunk', incoming, chunk });
     }
@@ -239,7 +245,7 @@ describe('a message from a peer', () => {
   it('a peer message is accepted only in the epoch of the latest pull', () => {
     const network = linked();
     const { epoch } = network.replica(b).exchange.known(a);
-    const record = toEncodedRecord(writeRecord('c1')).bytes;
+    const record = toEncodedRecord(testWriteRecord('c1')).bytes;
     for (const [other, isTaken] of [
       [epoch - 1, false],
       [epoch + 1, false],
@@ -254,7 +260,7 @@ describe('a message from a peer', () => {
 
   it('a peer message has no effect when it is delivered again', () => {
     const network = linked();
-    const records = [writeRecord('c1'), writeRecord('c2', { value: '"two"' })];
+    const records = [testWriteRecord('c1'), testWriteRecord('c2', { value: '"two"' })];
     say(network, a, b, records);
     network.sync(b);
     const { applied } = network.replica(b).ledger.state;
@@ -267,17 +273,17 @@ describe('a message from a peer', () => {
 
   it('a peer message is applied only once its dependencies have arrived and are durable', () => {
     const network = linked();
-    say(network, a, b, [writeRecord('d1', { after: 'c1', key: 'late' })]);
+    say(network, a, b, [testWriteRecord('d1', { after: 'c1', key: 'late' })]);
     network.sync(b);
     expect(network.replica(b).ledger.state.covers({ origin: testId('d'), sequence: 1 })).toBe(false);
-    say(network, a, b, [writeRecord('c1')]);
+    say(network, a, b, [testWriteRecord('c1')]);
     expect(network.replica(b).ledger.state.table.get('late')).toBeUndefined();
     network.sync(b);
     expect(network.replica(b).ledger.state.table.get('late')).toBeDefined();
   });
 
   it.each([
-    ['a record of another group', [writeRecord('c1', { group: 3 })]],
+    ['a record of another group', [testWriteRecord('c1', { group: 3 })]],
     ['of an unknown kind', []],
   ])('disconnects a peer whose message is %s', (_, records) => {
     const network = linked();
@@ -290,23 +296,23 @@ describe('a message from a peer', () => {
   it('a peer message is refused with a rate-limited warning when its stamp is far in the future', () => {
     const network = linked();
     const stampMax = network.replica(b).ledger.state.stampMax;
-    say(network, a, b, [writeRecord('c1', { stamp: 2 ** 52 })]);
+    say(network, a, b, [testWriteRecord('c1', { stamp: 2 ** 52 })]);
     network.sync(b);
     expect(network.reports.at(-1)).toMatchObject({ type: 'stamp-refused', peer: a });
     const said = (): number => network.reports.filter(({ type }) => type === 'stamp-refused').length;
-    say(network, a, b, [writeRecord('c1', { stamp: 2 ** 52 })]);
+    say(network, a, b, [testWriteRecord('c1', { stamp: 2 ** 52 })]);
     expect(said()).toBe(1);
     network.nowMs += limits.warnEveryMs;
-    say(network, a, b, [writeRecord('c1', { stamp: 2 ** 52 })]);
+    say(network, a, b, [testWriteRecord('c1', { stamp: 2 ** 52 })]);
     expect(said()).toBe(2);
     expect(network.replica(b).ledger.state.stampMax).toBe(stampMax);
   });
 
   it('a peer that pulls receives the missing records in a single batch', () => {
     const network = linked();
-    say(network, b, a, [writeRecord('c1'), writeRecord('d1', { after: 'c1' })]);
+    say(network, b, a, [testWriteRecord('c1'), testWriteRecord('d1', { after: 'c1' })]);
     network.sync(a);
-    const payload = encodePull({ epoch: 77, accepted: parseVector('') });
+    const payload = encodePullRecordsRequest({ epoch: 77, accepted: parseVersionVector('') });
     network.deliver({ from: b, to: a, kind: messageKinds.pull, payload });
     const message = network.pump(a, b);
     expect(message).toBeDefined();

@@ -1,16 +1,16 @@
 import { assert, type Core, Prng, unreachable } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { messageKinds } from '../messages.ts';
-import { ReplicaAdmission } from './admission.ts';
-import { ProgressClaimSchedule } from './claim-schedule.ts';
+import { ReplicaRejoiner } from './admission.ts';
+import { ProgressReportSchedule } from './claim-schedule.ts';
 import { ClientRequestTracker } from './clients.ts';
 import type {
   CausalStoreRequest,
   IncomingSnapshot,
+  MembershipChangeRequest,
   QuarantinedWrites,
   ReplicaEffect,
   ReplicaEvent,
-  ViewChange,
 } from './events.ts';
 import { PeerReplication } from './exchange.ts';
 import { GarbageCollector } from './garbage-collector.ts';
@@ -37,16 +37,16 @@ export interface ReplicaOptions {
 
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
- * `JournaledState` (durable state), `PeerReplication` (with peers), `ReplicaAdmission` (joining),
- * `ClientRequestTracker`, `ProgressClaimSchedule` (when to report the applied vector) and `GarbageCollector`.
+ * `JournaledState` (durable state), `PeerReplication` (with peers), `ReplicaRejoiner` (joining),
+ * `ClientRequestTracker`, `ProgressReportSchedule` (when to report the applied vector) and `GarbageCollector`.
  */
 export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;
   readonly #ledger: JournaledState;
   readonly #exchange: PeerReplication;
   readonly #clients: ClientRequestTracker;
-  readonly #claims: ProgressClaimSchedule;
-  readonly #admission: ReplicaAdmission;
+  readonly #claims: ProgressReportSchedule;
+  readonly #admission: ReplicaRejoiner;
   readonly #collection: GarbageCollector;
   #effects: ReplicaEffect[] = [];
   #startedAtMs = 0;
@@ -77,9 +77,9 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     this.#ledger = ledger;
     this.#exchange = exchange;
     this.#clients = new ClientRequestTracker({ ledger, exchange, causalWaitMs, emit });
-    this.#claims = new ProgressClaimSchedule(ledger);
+    this.#claims = new ProgressReportSchedule(ledger);
     this.#collection = new GarbageCollector({ ledger, emit });
-    this.#admission = new ReplicaAdmission({
+    this.#admission = new ReplicaRejoiner({
       ledger,
       exchange,
       newId,
@@ -270,7 +270,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     this.#clients.request(request, nowMs, this.#wallMs);
   }
 
-  #onViewChange(change: ViewChange, nowMs: number): void {
+  #onViewChange(change: MembershipChangeRequest, nowMs: number): void {
     const { members } = this.#ledger.state;
     const respond = (kind: 'changed' | 'unchanged'): void => {
       this.#effects.push({ type: 'view-answer', id: change.id, answer: { kind } });

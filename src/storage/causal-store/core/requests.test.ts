@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { parseDots } from '../testing/records.ts';
+import { parseRecordIds } from '../testing/records.ts';
 import type { CausalStoreRequest } from './events.ts';
-import { RequestsAwaitingRecords, WritesAwaitingCopies } from './requests.ts';
+import { CausalDependencyWaitQueue, ReplicationAckWaitQueue } from './requests.ts';
 
 function request(id: unknown): CausalStoreRequest {
-  return { kind: 'get', id, key: 'k', token: parseDots('a1') };
+  return { kind: 'get', id, key: 'k', token: parseRecordIds('a1') };
 }
 
 const ids = (requests: readonly { readonly id: unknown }[]): unknown[] => requests.map(({ id }) => id);
 
 describe('WaitingRequests', () => {
   it('releases each request once when it becomes ready', () => {
-    const waits = new RequestsAwaitingRecords(50);
+    const waits = new CausalDependencyWaitQueue(50);
     for (const id of [1, 2, 3]) waits.add(request(id), 0);
     expect(ids(waits.ready(({ id }) => id !== 2))).toEqual([1, 3]);
     expect(waits.size).toBe(1);
@@ -21,7 +21,7 @@ describe('WaitingRequests', () => {
   });
 
   it('expires requests in arrival order after the timeout', () => {
-    const waits = new RequestsAwaitingRecords(50);
+    const waits = new CausalDependencyWaitQueue(50);
     expect(waits.dueMs).toBe(Number.POSITIVE_INFINITY);
     waits.add(request(1), 0);
     waits.add(request(2), 30);
@@ -33,7 +33,7 @@ describe('WaitingRequests', () => {
   });
 
   it('limits the total size of waiting values and frees it as requests leave', () => {
-    const waits = new RequestsAwaitingRecords(50);
+    const waits = new CausalDependencyWaitQueue(50);
     const value = 'x'.repeat(limits.waitingCharactersMax / 2 - 1);
     const put = (id: number): CausalStoreRequest => ({ ...request(id), kind: 'put', value });
     expect([waits.add(put(1), 0), waits.add(put(2), 1), waits.add(put(3), 2)]).toEqual([true, true, false]);
@@ -44,7 +44,7 @@ describe('WaitingRequests', () => {
   });
 
   it('limits the number of waiting requests', () => {
-    const waits = new RequestsAwaitingRecords(50);
+    const waits = new CausalDependencyWaitQueue(50);
     for (let count = 0; count < limits.waitingMax; count++) expect(waits.add(request(count), 0)).toBe(true);
     expect(waits.add(request('one more'), 0)).toBe(false);
     expect(waits.size).toBe(limits.waitingMax);
@@ -62,7 +62,7 @@ describe('WritesAwaitingCopies', () => {
   });
 
   it('confirms a write once enough disks have it', () => {
-    const confirmations = new WritesAwaitingCopies();
+    const confirmations = new ReplicationAckWaitQueue();
     confirmations.add(writing(1, 2));
     confirmations.add(writing(2, 3));
     confirmations.add(writing(3, 2));
@@ -72,7 +72,7 @@ describe('WritesAwaitingCopies', () => {
   });
 
   it('releases writes at their deadline, or all at once on demand', () => {
-    const confirmations = new WritesAwaitingCopies();
+    const confirmations = new ReplicationAckWaitQueue();
     confirmations.add(writing(1, 2, 100));
     confirmations.add(writing(2, 2, 200));
     expect(confirmations.dueMs).toBe(100);

@@ -10,7 +10,7 @@ interface Waiting {
  * Requests that wait for the records named in their causal token. Each is served when those are applied, or
  * fails at its deadline.
  */
-export class RequestsAwaitingRecords {
+export class CausalDependencyWaitQueue {
   #waiting: Waiting[] = [];
   readonly #waitMs: number;
   #characters = 0;
@@ -79,7 +79,7 @@ interface Confirming {
 }
 
 /** Writes that are durable here and wait for other disks. */
-export class WritesAwaitingCopies {
+export class ReplicationAckWaitQueue {
   /**
    * Waiting writes by the number of disks they need, each queue in order of sequence and thus of deadline.
    */

@@ -4,23 +4,28 @@ import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import {
-  claimRecord,
   incarnationStartRecord,
   memberChangeRecord,
-  parseVector,
+  parseVersionVector,
+  progressReportRecord,
   testId,
+  testWriteRecord,
   toEncodedRecord,
-  writeRecord,
 } from '../testing/records.ts';
-import { emptyStagedSnapshot, SnapshotScan, type StagedSnapshot, stageChunk } from './scan.ts';
+import {
+  emptyStagedSnapshot,
+  IncrementalSnapshotScan,
+  type StagedSnapshot,
+  stageSnapshotChunk,
+} from './scan.ts';
 import { State } from './state.ts';
 
-function staged(scan: SnapshotScan, between: () => void = () => {}): StagedSnapshot {
+function staged(scan: IncrementalSnapshotScan, between: () => void = () => {}): StagedSnapshot {
   const stage = emptyStagedSnapshot();
   for (;;) {
     const chunk = scan.next();
     if (chunk === undefined) return stage;
-    stageChunk(stage, chunk);
+    stageSnapshotChunk(stage, chunk);
     if (stage.header === undefined) between();
   }
 }
@@ -57,9 +62,9 @@ function largeState(): State {
   state.members.found(['x:1', 'y:1']);
   state.apply(incarnationStartRecord('a1', { address: 'x:1', abandons: [testId('9')] }));
   state.apply(memberChangeRecord('a2', { address: 'z:1', present: true, who: testId('c') }));
-  state.apply(claimRecord('b1', 'a2'));
+  state.apply(progressReportRecord('b1', 'a2'));
   for (let sequence = 3; sequence < limits.scanEntriesPerTurn * 2.5; sequence++) {
-    state.apply(writeRecord(`a${sequence}`, { key: `k${sequence}` }));
+    state.apply(testWriteRecord(`a${sequence}`, { key: `k${sequence}` }));
   }
   return state;
 }
@@ -67,7 +72,7 @@ function largeState(): State {
 function changeSomewhere(state: State, prng: Prng): void {
   const sequence = (state.applied.get(testId('a')) ?? 0) + 1;
   const key = `k${prng.below(limits.scanEntriesPerTurn * 3)}`;
-  state.apply(writeRecord(`a${sequence}`, { key, value: prng.chance(0.3) ? undefined : 'changed' }));
+  state.apply(testWriteRecord(`a${sequence}`, { key, value: prng.chance(0.3) ? undefined : 'changed' }));
 }
 
 describe('a scan', () => {
@@ -75,7 +80,7 @@ describe('a scan', () => {
     forEachSeed(10, (prng) => {
       const state = largeState();
       const copy = stateFrom(
-        staged(new SnapshotScan(state), () => {
+        staged(new IncrementalSnapshotScan(state), () => {
           for (let count = prng.below(300); count > 0; count--) changeSomewhere(state, prng);
         }),
       );
@@ -88,7 +93,7 @@ describe('a scan', () => {
       const state = largeState();
       let rounds = 0;
       const copy = stateFrom(
-        staged(new SnapshotScan(state), () => {
+        staged(new IncrementalSnapshotScan(state), () => {
           const changes = rounds++ < 5 ? limits.scanRestMax * 2 : 10;
           for (let count = changes; count > 0; count--) changeSomewhere(state, prng);
         }),
@@ -100,18 +105,20 @@ describe('a scan', () => {
 
   it('sends only the writes beyond a given vector, plus the full header', () => {
     const state = new State();
-    for (const word of ['a1', 'a2', 'b1']) state.apply(writeRecord(word, { key: word }));
-    const { writes, header } = staged(new SnapshotScan(state, { beyond: parseVector('a1') }));
+    for (const word of ['a1', 'a2', 'b1']) state.apply(testWriteRecord(word, { key: word }));
+    const { writes, header } = staged(
+      new IncrementalSnapshotScan(state, { beyond: parseVersionVector('a1') }),
+    );
     expect(writes.map(({ key }) => key)).toEqual(['a2', 'b1']);
-    expect(header?.applied).toEqual(parseVector('a2 b1'));
+    expect(header?.applied).toEqual(parseVersionVector('a2 b1'));
   });
 
   it('omits the dependencies of stable writes', () => {
     const state = new State();
-    state.apply(writeRecord('a1', { key: 'old', after: 'b7' }));
-    state.apply(writeRecord('a2', { key: 'new', after: 'b8' }));
-    state.claims.restore(parseVector('a1'));
-    const { writes } = staged(new SnapshotScan(state));
+    state.apply(testWriteRecord('a1', { key: 'old', after: 'b7' }));
+    state.apply(testWriteRecord('a2', { key: 'new', after: 'b8' }));
+    state.claims.restore(parseVersionVector('a1'));
+    const { writes } = staged(new IncrementalSnapshotScan(state));
     expect(writes.map(({ key, dependencies }) => [key, dependencies.length])).toEqual([
       ['old', 0],
       ['new', 1],
@@ -119,8 +126,11 @@ describe('a scan', () => {
   });
 
   it('ends with the accepted but not yet durable records when it replaces a journal', () => {
-    const tail = [toEncodedRecord(writeRecord('a1')), toEncodedRecord(writeRecord('b1', { after: 'a1' }))];
-    const stage = staged(new SnapshotScan(new State(), { tail: () => tail }));
+    const tail = [
+      toEncodedRecord(testWriteRecord('a1')),
+      toEncodedRecord(testWriteRecord('b1', { after: 'a1' })),
+    ];
+    const stage = staged(new IncrementalSnapshotScan(new State(), { tail: () => tail }));
     expect(stage.tail.map(({ record }) => record)).toEqual(tail.map(({ record }) => record));
   });
 
@@ -130,20 +140,20 @@ describe('a scan', () => {
       const name = node.toString(16).padStart(16, '0');
       state.nodes.addLife({ origin: name, node: name, start: 1, stamp: node });
     }
-    state.apply(writeRecord('a1'));
+    state.apply(testWriteRecord('a1'));
     const stage = emptyStagedSnapshot();
-    const scan = new SnapshotScan(state);
+    const scan = new IncrementalSnapshotScan(state);
     let chunks = 0;
     for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
       expect(chunk.byteLength).toBeLessThanOrEqual(limits.snapshotPieceBytes + limits.snapshotChunkBytes);
       expect(stage.header).toBeUndefined();
-      stageChunk(stage, chunk);
+      stageSnapshotChunk(stage, chunk);
       // This write comes too late to be included.
-      if (chunks++ === 0) state.apply(writeRecord('a2'));
+      if (chunks++ === 0) state.apply(testWriteRecord('a2'));
     }
     expect(chunks).toBeGreaterThan(1);
     const copy = stateFrom(stage);
-    expect(copy.applied).toEqual(parseVector('a1'));
+    expect(copy.applied).toEqual(parseVersionVector('a1'));
     expect([...copy.nodes.lives].length).toBe(60_000);
   });
 
@@ -151,7 +161,7 @@ describe('a scan', () => {
     const state = new State();
     const change = (key: string, value: string): void => {
       const sequence = (state.applied.get(testId('a')) ?? 0) + 1;
-      state.apply(writeRecord(`a${sequence}`, { key, value }));
+      state.apply(testWriteRecord(`a${sequence}`, { key, value }));
     };
     // At three bytes a character this is the largest value. It follows small ones that nearly fill a chunk.
     const largest = '€'.repeat(limits.valueCharactersMax);
@@ -161,11 +171,11 @@ describe('a scan', () => {
     };
     changeAll();
     const stage = emptyStagedSnapshot();
-    const scan = new SnapshotScan(state, { buffers: { ...limits, scanEntriesPerTurn: 100 } });
+    const scan = new IncrementalSnapshotScan(state, { buffers: { ...limits, scanEntriesPerTurn: 100 } });
     let turns = 0;
     for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
       expect(chunk.byteLength).toBeLessThanOrEqual(limits.snapshotChunkBytesMax);
-      stageChunk(stage, chunk);
+      stageSnapshotChunk(stage, chunk);
       if (turns++ < 20) changeAll();
     }
     expectEqual(stateFrom(stage), state);
@@ -173,7 +183,7 @@ describe('a scan', () => {
 
   it('yields no more chunks after it is closed', () => {
     const state = largeState();
-    const scan = new SnapshotScan(state);
+    const scan = new IncrementalSnapshotScan(state);
     scan.next();
     scan.close();
     expect(scan.next()).toBeUndefined();
@@ -183,15 +193,15 @@ describe('a scan', () => {
 describe('stageChunk', () => {
   it.each([
     ['an unknown chunk', () => Buffer.from('02', 'hex')],
-    ['records other than writes', () => chunkWith(toEncodedRecord(claimRecord('a1', 'b1')).bytes)],
+    ['records other than writes', () => chunkWith(toEncodedRecord(progressReportRecord('a1', 'b1')).bytes)],
     ['an empty chunk', () => Buffer.alloc(0)],
   ])('refuses %s', (_, chunk) => {
-    expect(() => stageChunk(emptyStagedSnapshot(), chunk())).toThrow(MalformedBytes);
+    expect(() => stageSnapshotChunk(emptyStagedSnapshot(), chunk())).toThrow(MalformedBytes);
   });
 
   it.each([
-    ['a write of another group', writeRecord('a1', { group: 1 }), 'another group'],
-    ['a write stamped too far ahead', writeRecord('a1', { stamp: 101 }), 'too far ahead'],
+    ['a write of another group', testWriteRecord('a1', { group: 1 }), 'another group'],
+    ['a write stamped too far ahead', testWriteRecord('a1', { stamp: 101 }), 'too far ahead'],
     [
       'a member change stamped too far ahead',
       memberChangeRecord('a1', { address: 'x:1', present: true, stamp: 101 }),
@@ -202,23 +212,25 @@ describe('stageChunk', () => {
     const state = new State();
     state.apply(record);
     state.stampMax = 0;
-    const chunk = new SnapshotScan(state).next() ?? Buffer.alloc(0);
-    expect(() => stageChunk(emptyStagedSnapshot(), chunk)).not.toThrow();
-    expect(() => stageChunk(emptyStagedSnapshot(), chunk, { group: 0, stampMax: 100 })).toThrow(why);
+    const chunk = new IncrementalSnapshotScan(state).next() ?? Buffer.alloc(0);
+    expect(() => stageSnapshotChunk(emptyStagedSnapshot(), chunk)).not.toThrow();
+    expect(() => stageSnapshotChunk(emptyStagedSnapshot(), chunk, { group: 0, stampMax: 100 })).toThrow(
+      why,
+    );
   });
 
   it('refuses a header that exceeds the size limit', () => {
     const stage = emptyStagedSnapshot();
     const piece = Buffer.concat([Buffer.from([1, 0, 3]), Buffer.alloc(7 * 1024 * 1024)]);
     const pieces = Math.ceil(limits.snapshotEndBytesMax / (piece.byteLength - 3));
-    for (let count = 1; count < pieces; count++) stageChunk(stage, piece);
-    expect(() => stageChunk(stage, piece)).toThrow('too long');
+    for (let count = 1; count < pieces; count++) stageSnapshotChunk(stage, piece);
+    expect(() => stageSnapshotChunk(stage, piece)).toThrow('too long');
   });
 
   it('refuses a chunk after the final one', () => {
-    const stage = staged(new SnapshotScan(new State()));
-    const more = new SnapshotScan(new State()).next() ?? Buffer.alloc(0);
-    expect(() => stageChunk(stage, more)).toThrow(MalformedBytes);
+    const stage = staged(new IncrementalSnapshotScan(new State()));
+    const more = new IncrementalSnapshotScan(new State()).next() ?? Buffer.alloc(0);
+    expect(() => stageSnapshotChunk(stage, more)).toThrow(MalformedBytes);
   });
 });
 

@@ -29,7 +29,7 @@ const scratch = new ByteWriter(4096);
  * cursor are read again. The trailer is built in one step, from the remaining changes and the vector of that
  * moment, so the snapshot equals the state at its end. A long trailer takes several chunks.
  */
-export class SnapshotScan {
+export class IncrementalSnapshotScan {
   readonly #state: State;
   readonly #beyond: VersionVector | undefined;
   readonly #tail: () => Iterable<EncodedRecord>;
@@ -160,7 +160,11 @@ export interface StagedSnapshotLimits {
 }
 
 /** Adds a received chunk to the snapshot. Throws `MalformedBytes`, after which the snapshot is unusable. */
-export function stageChunk(staged: StagedSnapshot, chunk: Uint8Array, bounds?: StagedSnapshotLimits): void {
+export function stageSnapshotChunk(
+  staged: StagedSnapshot,
+  chunk: Uint8Array,
+  bounds?: StagedSnapshotLimits,
+): void {
   const reader = new ByteReader(chunk);
   if (staged.header !== undefined) throw new MalformedBytes('A snapshot goes on behind its end.');
   if (reader.u8() !== chunkKinds.entries) throw new MalformedBytes('A chunk of a snapshot is unknown.');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/index.ts';
 import { SortedKeys } from './sorted-keys.ts';
 
 function naivePage(keys: ReadonlySet<string>, prefix: string, after: string | undefined, most: number) {
@@ -12,14 +12,14 @@ function naivePage(keys: ReadonlySet<string>, prefix: string, after: string | un
 
 function randomKey(prng: Prng, different: number): string {
   const number = prng.below(different).toString(36);
-  return pick(prng, ['', 'a', 'a/', 'b', '\uffff', '\ud83d\ude00']) + number;
+  return pickRandomElement(prng, ['', 'a', 'a/', 'b', '\uffff', '\ud83d\ude00']) + number;
 }
 
 it('lists keys as a sorted array would', () => {
   forEachSeed(30, (prng) => {
     const sorted = new SortedKeys();
     const naive = new Set<string>();
-    const different = pick(prng, [5, 100, 3_000]);
+    const different = pickRandomElement(prng, [5, 100, 3_000]);
     for (let step = 0; step < 3_000; step++) {
       const key = randomKey(prng, different);
       if (prng.chance(0.6)) {
@@ -30,9 +30,9 @@ it('lists keys as a sorted array would', () => {
         naive.delete(key);
       }
       if (step % 100 > 0) continue;
-      const prefix = pick(prng, ['', '', 'a', 'a/', 'b1', '\uffff', 'zzz']);
+      const prefix = pickRandomElement(prng, ['', '', 'a', 'a/', 'b1', '\uffff', 'zzz']);
       const after = prng.chance(0.5) ? randomKey(prng, different) : undefined;
-      const most = pick(prng, [0, 1, 7, 600, 10_000]);
+      const most = pickRandomElement(prng, [0, 1, 7, 600, 10_000]);
       expect(sorted.page(prefix, after, most)).toEqual(naivePage(naive, prefix, after, most));
       expect(sorted.size).toBe(naive.size);
     }

@@ -1,29 +1,29 @@
 import { describe, expect, it } from 'vitest';
-import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
+import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/index.ts';
 import {
-  claimRecord,
   incarnationStartRecord,
   memberChangeRecord,
-  parseDot,
-  parseDots,
+  parseRecordId,
+  parseRecordIds,
+  progressReportRecord,
   testId,
-  writeRecord,
+  testWriteRecord,
 } from '../testing/records.ts';
-import type { Dot, StoreRecord } from './record.ts';
-import { emptyStagedSnapshot, SnapshotScan, stageChunk } from './scan.ts';
+import type { CausalRecordId, StoreRecord } from './record.ts';
+import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './scan.ts';
 import { State } from './state.ts';
-import { includesAllRecords, sequenceOf } from './vector.ts';
+import { includesAllRecords, versionVectorEntryOf } from './vector.ts';
 
 const records: readonly StoreRecord[] = [
   incarnationStartRecord('a1', { address: 'x:1', stamp: 1 }),
-  writeRecord('a2', { key: 'k', stamp: 5 }),
-  writeRecord('a3', { key: 'l', stamp: 6, value: undefined }),
+  testWriteRecord('a2', { key: 'k', stamp: 5 }),
+  testWriteRecord('a3', { key: 'l', stamp: 6, value: undefined }),
   incarnationStartRecord('b1', { address: 'y:1', stamp: 2 }),
-  writeRecord('b2', { key: 'k', stamp: 5, after: 'a1' }),
-  claimRecord('b3', 'a2'),
+  testWriteRecord('b2', { key: 'k', stamp: 5, after: 'a1' }),
+  progressReportRecord('b3', 'a2'),
   memberChangeRecord('b4', { address: 'z:1', present: true, who: testId('c'), stamp: 8 }),
   incarnationStartRecord('c1', { address: 'z:1', stamp: 9, after: 'b4' }),
-  writeRecord('c2', { key: 'l', stamp: 7, after: 'a3' }),
+  testWriteRecord('c2', { key: 'l', stamp: 7, after: 'a3' }),
 ];
 
 function described(state: State): unknown {
@@ -43,7 +43,7 @@ function applyAll(state: State, choose: (open: readonly StoreRecord[]) => StoreR
   while (left.length > 0) {
     const open = left.filter(
       ({ origin, sequence, dependencies }) =>
-        sequenceOf(state.applied, origin) === sequence - 1 &&
+        versionVectorEntryOf(state.applied, origin) === sequence - 1 &&
         includesAllRecords(state.applied, dependencies),
     );
     const next = choose(open);
@@ -58,16 +58,16 @@ describe('a state', () => {
     applyAll(reference, ([first]) => first as StoreRecord);
     forEachSeed(100, (prng) => {
       const state = new State();
-      applyAll(state, (open) => pick(prng, open));
+      applyAll(state, (open) => pickRandomElement(prng, open));
       expect(described(state)).toEqual(described(reference));
     });
   });
 
   it('covers the dots of the records that it has applied', () => {
     const state = new State();
-    state.apply(writeRecord('a1'));
-    expect(state.covers(parseDot('a1'))).toBe(true);
-    expect(state.coversAll(parseDots('a1 b1'))).toBe(false);
+    state.apply(testWriteRecord('a1'));
+    expect(state.covers(parseRecordId('a1'))).toBe(true);
+    expect(state.coversAll(parseRecordIds('a1 b1'))).toBe(false);
     expect(state.coversAll([])).toBe(true);
   });
 
@@ -75,13 +75,13 @@ describe('a state', () => {
     const state = new State();
     state.members.found(['x:1', 'y:1']);
     state.apply(incarnationStartRecord('a1', { address: 'x:1' }));
-    state.apply(claimRecord('a2', ''));
+    state.apply(progressReportRecord('a2', ''));
     expect(state.settle()).toBe(false);
     state.apply(incarnationStartRecord('b1', { address: 'y:1', after: 'a2' }));
-    state.apply(claimRecord('a3', 'b1'));
-    state.apply(claimRecord('b2', 'a3'));
+    state.apply(progressReportRecord('a3', 'b1'));
+    state.apply(progressReportRecord('b2', 'a3'));
     expect(state.settle()).toBe(true);
-    expect(sequenceOf(state.claims.stable, testId('a'))).toBeGreaterThanOrEqual(2);
+    expect(versionVectorEntryOf(state.claims.stable, testId('a'))).toBeGreaterThanOrEqual(2);
   });
 
   it('drops the claims of a removed replica, whether the claim or the removal arrives first', () => {
@@ -90,7 +90,7 @@ describe('a state', () => {
       const state = new State();
       state.apply(incarnationStartRecord('a1', { address: 'x:1', node: testId('1'), after: 'c1' }));
       if (isLate) state.apply(removal);
-      state.apply(claimRecord('a2', 'c2'));
+      state.apply(progressReportRecord('a2', 'c2'));
       if (!isLate) state.apply(removal);
       expect([...state.claims.entries()]).toEqual([]);
       expect(state.claims.latest(testId('a'))).toBe(2);
@@ -99,7 +99,7 @@ describe('a state', () => {
 
   it('drops the claims of ended incarnations in any order but keeps their latest sequence', () => {
     const node = testId('1');
-    const first = [incarnationStartRecord('a1', { node, start: 1 }), claimRecord('a2', 'b1')];
+    const first = [incarnationStartRecord('a1', { node, start: 1 }), progressReportRecord('a2', 'b1')];
     const second = incarnationStartRecord('c1', { node, start: 2 });
     const orders = [
       [...first, second],
@@ -111,7 +111,7 @@ describe('a state', () => {
       expect([...state.claims.entries()].map(({ claimer }) => claimer)).not.toContain(testId('a'));
       expect(state.claims.latest(testId('a'))).toBe(2);
       const staged = emptyStagedSnapshot();
-      stageChunk(staged, new SnapshotScan(state).next() ?? Buffer.alloc(0));
+      stageSnapshotChunk(staged, new IncrementalSnapshotScan(state).next() ?? Buffer.alloc(0));
       const copy = new State();
       staged.header?.mergeInto(copy);
       expect(copy.claims.latest(testId('a'))).toBe(2);
@@ -124,7 +124,7 @@ describe('a state', () => {
   ])('grows linearly with the number of starts, %s', (_, nodeOf) => {
     const bytesAfter = (starts: number): number => {
       const state = new State();
-      const dependencies: Dot[] = [];
+      const dependencies: CausalRecordId[] = [];
       for (let start = 1; start <= starts; start++) {
         const origin = start.toString(16).padStart(16, '0');
         const address = `${start % 3}:1`;
@@ -135,7 +135,7 @@ describe('a state', () => {
         });
         dependencies.push({ origin, sequence: 1 });
       }
-      return new SnapshotScan(state).next()?.byteLength ?? 0;
+      return new IncrementalSnapshotScan(state).next()?.byteLength ?? 0;
     };
     expect(bytesAfter(800) / bytesAfter(400)).toBeLessThan(2.1);
   });

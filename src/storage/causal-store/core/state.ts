@@ -1,16 +1,16 @@
 import { ReplicaProgressTracker } from './claims.ts';
 import { ReplicatedMembership } from './members.ts';
-import { NodesByIncarnation } from './nodes.ts';
-import type { Dot, StoreRecord } from './record.ts';
-import { WinningWriteTable } from './table.ts';
-import { raiseSequence } from './vector.ts';
+import { IncarnationToNodeMap } from './nodes.ts';
+import type { CausalRecordId, StoreRecord } from './record.ts';
+import { LastWriterWinsTable } from './table.ts';
+import { advanceVersionVector } from './vector.ts';
 
 /** The effect of applying a record on its key. */
-export interface ApplyResult {
+export interface RecordApplyResult {
   readonly existed: boolean;
 }
 
-const untouched: ApplyResult = { existed: false };
+const untouched: RecordApplyResult = { existed: false };
 
 /**
  * The state that a replica has applied. It depends only on the set of records, not on their order within
@@ -21,24 +21,24 @@ const untouched: ApplyResult = { existed: false };
  */
 export class State {
   readonly applied = new Map<string, number>();
-  readonly table = new WinningWriteTable();
+  readonly table = new LastWriterWinsTable();
   readonly members = new ReplicatedMembership();
-  readonly nodes = new NodesByIncarnation();
+  readonly nodes = new IncarnationToNodeMap();
   readonly claims = new ReplicaProgressTracker();
   /** The highest hybrid logical timestamp of any record. */
   stampMax = 0;
 
-  covers(dot: Dot): boolean {
+  covers(dot: CausalRecordId): boolean {
     return this.nodes.covers(this.applied, dot);
   }
 
-  coversAll(dots: readonly Dot[]): boolean {
+  coversAll(dots: readonly CausalRecordId[]): boolean {
     for (const dot of dots) if (!this.covers(dot)) return false;
     return true;
   }
 
-  apply(record: StoreRecord): ApplyResult {
-    raiseSequence(this.applied, record.origin, record.sequence);
+  apply(record: StoreRecord): RecordApplyResult {
+    advanceVersionVector(this.applied, record.origin, record.sequence);
     if (record.stamp > this.stampMax) this.stampMax = record.stamp;
     switch (record.kind) {
       case 'write':
@@ -59,7 +59,7 @@ export class State {
     return untouched;
   }
 
-  #claim(record: Dot & Pick<StoreRecord, 'dependencies'>): void {
+  #claim(record: CausalRecordId & Pick<StoreRecord, 'dependencies'>): void {
     this.claims.add(record, record.dependencies);
     this.forgetEnded();
   }
@@ -100,7 +100,7 @@ export class State {
    * Whether all these members have seen a removal. Until then one of them may still accept and forward the
    * removed replica's records, so that replica counts as a member.
    */
-  #isClaimedByAll({ origin, sequence }: Dot, speakers: readonly string[]): boolean {
+  #isClaimedByAll({ origin, sequence }: CausalRecordId, speakers: readonly string[]): boolean {
     if (origin === '') return true;
     return speakers.every(
       (speaker) => this.claims.covered(speaker, this.claims.latest(speaker), origin) >= sequence,

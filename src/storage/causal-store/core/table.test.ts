@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forEachSeed, pick, shuffled } from '../../../foundation/std/testing/index.ts';
-import { parseVector, writeRecord } from '../testing/records.ts';
+import { forEachSeed, pickRandomElement, shuffled } from '../../../foundation/std/testing/index.ts';
+import { parseVersionVector, testWriteRecord } from '../testing/records.ts';
 import { compareVersions, versionOf, type Write } from './record.ts';
-import { judgeStaleWrite, WinningWriteTable } from './table.ts';
+import { LastWriterWinsTable, resolveStaleWrite } from './table.ts';
 
 /** Writes of a few keys by three origins, with stamps that are often equal. */
 function randomWrites(prng: Prng): Write[] {
   const sequences = new Map<string, number>();
   return Array.from({ length: 60 }, () => {
-    const letter = pick(prng, ['a', 'b', 'c']);
+    const letter = pickRandomElement(prng, ['a', 'b', 'c']);
     const sequence = (sequences.get(letter) ?? 0) + 1;
     sequences.set(letter, sequence);
     const word = `${letter}${sequence}`;
     const value = prng.chance(0.4) ? undefined : word;
-    return writeRecord(word, { key: `k${prng.below(6)}`, stamp: 1 + prng.below(20), value });
+    return testWriteRecord(word, { key: `k${prng.below(6)}`, stamp: 1 + prng.below(20), value });
   });
 }
 
@@ -28,7 +28,7 @@ function winners(writes: readonly Write[]): Map<string, Write> {
   return highest;
 }
 
-function content(table: WinningWriteTable): Map<string, Write> {
+function content(table: LastWriterWinsTable): Map<string, Write> {
   return new Map([...table.writes()].map((each) => [each.key, each]));
 }
 
@@ -36,7 +36,7 @@ describe('a table', () => {
   it('keeps the highest version of each key regardless of arrival order', () => {
     forEachSeed(100, (prng) => {
       const writes = randomWrites(prng);
-      const table = new WinningWriteTable();
+      const table = new LastWriterWinsTable();
       for (const each of shuffled(prng, [...writes, ...writes.slice(0, 10)])) table.apply(each);
       const expected = winners(writes);
       expect(content(table)).toEqual(expected);
@@ -51,12 +51,12 @@ describe('a table', () => {
   it('collects exactly the stable tombstones as the stable vector advances', () => {
     forEachSeed(100, (prng) => {
       const writes = randomWrites(prng);
-      const table = new WinningWriteTable();
+      const table = new LastWriterWinsTable();
       for (const each of shuffled(prng, writes)) table.apply(each);
       const expected = winners(writes);
       let horizon = 0;
       for (const upTo of [5, 12, 100]) {
-        const stable = parseVector(`a${upTo} b${Math.floor(upTo / 2)}`);
+        const stable = parseVersionVector(`a${upTo} b${Math.floor(upTo / 2)}`);
         let count = 0;
         for (const each of expected.values()) {
           if (each.value !== undefined || each.sequence > (stable.get(each.origin) ?? 0)) continue;
@@ -75,55 +75,58 @@ describe('a table', () => {
   });
 
   it('reports whether the key existed and the write won, breaking stamp ties by dot', () => {
-    const table = new WinningWriteTable();
-    expect(table.apply(writeRecord('b1', { stamp: 5 }))).toEqual({ existed: false, wins: true });
-    expect(table.apply(writeRecord('a9', { stamp: 5 }))).toEqual({ existed: true, wins: false });
-    expect(table.apply(writeRecord('b2', { stamp: 5, value: undefined }))).toEqual({
+    const table = new LastWriterWinsTable();
+    expect(table.apply(testWriteRecord('b1', { stamp: 5 }))).toEqual({ existed: false, wins: true });
+    expect(table.apply(testWriteRecord('a9', { stamp: 5 }))).toEqual({ existed: true, wins: false });
+    expect(table.apply(testWriteRecord('b2', { stamp: 5, value: undefined }))).toEqual({
       existed: true,
       wins: true,
     });
-    expect(table.apply(writeRecord('c1', { stamp: 5 }))).toEqual({ existed: false, wins: true });
-    expect(table.apply(writeRecord('c1', { stamp: 5 }))).toEqual({ existed: true, wins: false });
+    expect(table.apply(testWriteRecord('c1', { stamp: 5 }))).toEqual({ existed: false, wins: true });
+    expect(table.apply(testWriteRecord('c1', { stamp: 5 }))).toEqual({ existed: true, wins: false });
   });
 
   it('compares a resubmitted write by its original version', () => {
-    const table = new WinningWriteTable();
-    table.apply(writeRecord('b1', { stamp: 5 }));
-    const again = writeRecord('c1', { stamp: 9, first: versionOf(writeRecord('a1', { stamp: 4 })) });
+    const table = new LastWriterWinsTable();
+    table.apply(testWriteRecord('b1', { stamp: 5 }));
+    const again = testWriteRecord('c1', {
+      stamp: 9,
+      first: versionOf(testWriteRecord('a1', { stamp: 4 })),
+    });
     expect(table.apply(again)).toEqual({ existed: true, wins: false });
   });
 
   it('notifies observers of changed keys until they unsubscribe', () => {
-    const table = new WinningWriteTable();
+    const table = new LastWriterWinsTable();
     const heard: string[] = [];
     const end = table.observe((key) => heard.push(key));
-    table.apply(writeRecord('a1', { key: 'x' }));
-    table.apply(writeRecord('a2', { key: 'y', value: undefined }));
-    table.apply(writeRecord('b1', { key: 'x', stamp: 0 }));
+    table.apply(testWriteRecord('a1', { key: 'x' }));
+    table.apply(testWriteRecord('a2', { key: 'y', value: undefined }));
+    table.apply(testWriteRecord('b1', { key: 'x', stamp: 0 }));
     end();
-    table.apply(writeRecord('a3', { key: 'z' }));
+    table.apply(testWriteRecord('a3', { key: 'z' }));
     expect(heard).toEqual(['x', 'y']);
   });
 });
 
 it('collects no tombstones during a scan, which would otherwise miss the delete', () => {
-  const table = new WinningWriteTable();
-  table.apply(writeRecord('a1', { value: undefined }));
+  const table = new LastWriterWinsTable();
+  table.apply(testWriteRecord('a1', { value: undefined }));
   const over = table.observe(() => {});
-  expect(table.collect(parseVector('a1'))).toBe(0);
+  expect(table.collect(parseVersionVector('a1'))).toBe(0);
   over();
-  expect(table.collect(parseVector('a1'))).toBe(1);
+  expect(table.collect(parseVersionVector('a1'))).toBe(1);
 });
 
 describe('a write that only one replica has', () => {
-  const mine = writeRecord('a5', { stamp: 5 });
+  const mine = testWriteRecord('a5', { stamp: 5 });
   it.each([
-    ['wins over an older one', mine, writeRecord('b1', { stamp: 4 }), 9, 'wins'],
-    ['loses against a later one', mine, writeRecord('b1', { stamp: 6 }), 0, 'loses'],
+    ['wins over an older one', mine, testWriteRecord('b1', { stamp: 4 }), 9, 'wins'],
+    ['loses against a later one', mine, testWriteRecord('b1', { stamp: 6 }), 0, 'loses'],
     [
       'loses against a tombstone that is later',
       mine,
-      writeRecord('b1', { stamp: 6, value: undefined }),
+      testWriteRecord('b1', { stamp: 6, value: undefined }),
       0,
       'loses',
     ],
@@ -131,12 +134,12 @@ describe('a write that only one replica has', () => {
     ['is undecidable at the tombstone horizon', mine, undefined, 5, 'undecidable'],
     [
       'wins if it is a delete, since the deleted value may still arrive',
-      writeRecord('a5', { value: undefined }),
+      testWriteRecord('a5', { value: undefined }),
       undefined,
       9,
       'wins',
     ],
   ] as const)('%s', (_, own, theirs, horizon, verdict) => {
-    expect(judgeStaleWrite(own, theirs, horizon)).toBe(verdict);
+    expect(resolveStaleWrite(own, theirs, horizon)).toBe(verdict);
   });
 });

@@ -10,7 +10,7 @@ import type { VersionVector } from './vector.ts';
  * Invariants: a key's write has the highest version applied; a tombstone is removed only when no replica can
  * send an older version of its key; `live` lists the keys with a value, in order.
  */
-export class WinningWriteTable {
+export class LastWriterWinsTable {
   readonly #writes = new Map<string, Write>();
   readonly #live = new SortedKeys();
   readonly #tombstoneIndex = new TombstoneIndex(
@@ -97,7 +97,7 @@ export class WinningWriteTable {
 }
 
 /** Decides what to do with another replica's write that is older than the tombstones already collected. */
-export function judgeStaleWrite(
+export function resolveStaleWrite(
   mine: Write,
   theirs: Write | undefined,
   horizon: number,

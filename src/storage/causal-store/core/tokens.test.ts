@@ -1,50 +1,72 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
-import { forEachSeed, pick } from '../../../foundation/std/testing/index.ts';
-import { parseDot, parseDots, testId } from '../testing/records.ts';
+import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/index.ts';
+import { parseRecordId, parseRecordIds, testId } from '../testing/records.ts';
 import { ReplicaProgressTracker } from './claims.ts';
-import type { Dot } from './record.ts';
+import type { CausalRecordId } from './record.ts';
 import { advanceCausalToken, compactCausalToken } from './tokens.ts';
 import {
+  advanceVersionVector,
   includesAllRecords,
-  raiseSequence,
   recordIdsOf,
-  sequenceOf,
   type VersionVector,
+  versionVectorEntryOf,
 } from './vector.ts';
 
 describe('advancing a token by a record', () => {
   it('advancing a token keeps the entries that the record does not dominate', () => {
     expect(
-      advanceCausalToken(new ReplicaProgressTracker(), parseDots('a3 b2'), parseDot('c1'), []),
-    ).toEqual(parseDots('c1 a3 b2'));
+      advanceCausalToken(new ReplicaProgressTracker(), parseRecordIds('a3 b2'), parseRecordId('c1'), []),
+    ).toEqual(parseRecordIds('c1 a3 b2'));
   });
 
   it('advancing a token drops the entries that the record depends on', () => {
     expect(
-      advanceCausalToken(new ReplicaProgressTracker(), parseDots('a3 b2'), parseDot('c1'), parseDots('a3')),
-    ).toEqual(parseDots('c1 b2'));
+      advanceCausalToken(
+        new ReplicaProgressTracker(),
+        parseRecordIds('a3 b2'),
+        parseRecordId('c1'),
+        parseRecordIds('a3'),
+      ),
+    ).toEqual(parseRecordIds('c1 b2'));
     expect(
-      advanceCausalToken(new ReplicaProgressTracker(), parseDots('a3'), parseDot('c1'), parseDots('a2')),
-    ).toEqual(parseDots('c1 a3'));
+      advanceCausalToken(
+        new ReplicaProgressTracker(),
+        parseRecordIds('a3'),
+        parseRecordId('c1'),
+        parseRecordIds('a2'),
+      ),
+    ).toEqual(parseRecordIds('c1 a3'));
   });
 
   it("a token drops entries that a record's origin claimed before the record, not after it", () => {
     const claims = new ReplicaProgressTracker();
-    claims.add(parseDot('c2'), parseDots('a3'));
-    claims.add(parseDot('c9'), parseDots('b2'));
-    expect(advanceCausalToken(claims, parseDots('a3 b2'), parseDot('c5'), [])).toEqual(parseDots('c5 b2'));
-    expect(advanceCausalToken(claims, parseDots('a4'), parseDot('c5'), [])).toEqual(parseDots('c5 a4'));
+    claims.add(parseRecordId('c2'), parseRecordIds('a3'));
+    claims.add(parseRecordId('c9'), parseRecordIds('b2'));
+    expect(advanceCausalToken(claims, parseRecordIds('a3 b2'), parseRecordId('c5'), [])).toEqual(
+      parseRecordIds('c5 b2'),
+    );
+    expect(advanceCausalToken(claims, parseRecordIds('a4'), parseRecordId('c5'), [])).toEqual(
+      parseRecordIds('c5 a4'),
+    );
   });
 
   it('a token replaces an older entry of the same origin and ignores a covered record', () => {
     const claims = new ReplicaProgressTracker();
-    claims.add(parseDot('a7'), parseDots('c5'));
-    expect(advanceCausalToken(claims, parseDots('c3'), parseDot('c5'), [])).toEqual(parseDots('c5'));
-    expect(advanceCausalToken(claims, parseDots('a8'), parseDot('c5'), [])).toEqual(parseDots('a8'));
-    expect(advanceCausalToken(claims, parseDots('a6'), parseDot('c5'), [])).toEqual(parseDots('c5 a6'));
-    expect(advanceCausalToken(claims, parseDots('c5'), parseDot('c5'), [])).toEqual(parseDots('c5'));
-    expect(advanceCausalToken(claims, [], parseDot('c5'), [])).toEqual(parseDots('c5'));
+    claims.add(parseRecordId('a7'), parseRecordIds('c5'));
+    expect(advanceCausalToken(claims, parseRecordIds('c3'), parseRecordId('c5'), [])).toEqual(
+      parseRecordIds('c5'),
+    );
+    expect(advanceCausalToken(claims, parseRecordIds('a8'), parseRecordId('c5'), [])).toEqual(
+      parseRecordIds('a8'),
+    );
+    expect(advanceCausalToken(claims, parseRecordIds('a6'), parseRecordId('c5'), [])).toEqual(
+      parseRecordIds('c5 a6'),
+    );
+    expect(advanceCausalToken(claims, parseRecordIds('c5'), parseRecordId('c5'), [])).toEqual(
+      parseRecordIds('c5'),
+    );
+    expect(advanceCausalToken(claims, [], parseRecordId('c5'), [])).toEqual(parseRecordIds('c5'));
   });
 });
 
@@ -67,24 +89,24 @@ class History {
     return this.#applied.get(origin) as Map<string, number>;
   }
 
-  closure({ origin, sequence }: Dot): VersionVector {
+  closure({ origin, sequence }: CausalRecordId): VersionVector {
     return this.#closures.get(origin)?.[sequence - 1] ?? new Map();
   }
 
-  closureOf(token: readonly Dot[]): VersionVector {
+  closureOf(token: readonly CausalRecordId[]): VersionVector {
     const all = new Map<string, number>();
     for (const each of token)
-      for (const [origin, sequence] of this.closure(each)) raiseSequence(all, origin, sequence);
+      for (const [origin, sequence] of this.closure(each)) advanceVersionVector(all, origin, sequence);
     return all;
   }
 
-  write(origin: string, dependencies: readonly Dot[]): Dot {
+  write(origin: string, dependencies: readonly CausalRecordId[]): CausalRecordId {
     const applied = this.appliedAt(origin);
-    const made = { origin, sequence: sequenceOf(applied, origin) + 1 };
+    const made = { origin, sequence: versionVectorEntryOf(applied, origin) + 1 };
     // The closure has all earlier records of the same origin and only the declared dependencies on others.
     const closure = new Map(this.closure({ origin, sequence: made.sequence - 1 }));
     for (const each of dependencies) {
-      for (const [other, sequence] of this.closure(each)) raiseSequence(closure, other, sequence);
+      for (const [other, sequence] of this.closure(each)) advanceVersionVector(closure, other, sequence);
     }
     closure.set(origin, made.sequence);
     this.#closures.get(origin)?.push(closure);
@@ -99,19 +121,19 @@ class History {
 
   /** Delivers the next record of a random origin to a random replica, with all its dependencies. */
   deliver(prng: Prng): void {
-    const to = this.appliedAt(pick(prng, this.origins));
-    const from = pick(prng, this.origins);
-    const next = { origin: from, sequence: sequenceOf(to, from) + 1 };
-    for (const [origin, sequence] of this.closure(next)) raiseSequence(to, origin, sequence);
+    const to = this.appliedAt(pickRandomElement(prng, this.origins));
+    const from = pickRandomElement(prng, this.origins);
+    const next = { origin: from, sequence: versionVectorEntryOf(to, from) + 1 };
+    for (const [origin, sequence] of this.closure(next)) advanceVersionVector(to, origin, sequence);
   }
 }
 
 it('an advanced token covers the old token and the record in every causally closed history', () => {
   forEachSeed(150, (prng) => {
     const history = new History();
-    let token: readonly Dot[] = [];
+    let token: readonly CausalRecordId[] = [];
     for (let step = 0; step < 150; step++) {
-      const at = pick(prng, history.origins);
+      const at = pickRandomElement(prng, history.origins);
       const isServed = includesAllRecords(history.appliedAt(at), token);
       const die = prng.below(10);
       if (die < 2) history.claim(at);
@@ -121,7 +143,7 @@ it('an advanced token covers the old token and the record in every causally clos
         const isOwnWrite = prng.chance(0.5);
         const applied = [...history.appliedAt(at)].filter(([, sequence]) => sequence > 0);
         if (!isOwnWrite && applied.length === 0) continue;
-        const [origin, most] = isOwnWrite ? [at, 0] : pick(prng, applied);
+        const [origin, most] = isOwnWrite ? [at, 0] : pickRandomElement(prng, applied);
         const seen = isOwnWrite
           ? history.write(at, dependencies)
           : { origin, sequence: 1 + prng.below(most) };
@@ -142,7 +164,7 @@ describe('compacting a token with gather', () => {
     forEachSeed(50, (prng) => {
       const history = new History();
       for (let step = 0; step < 600; step++) {
-        const at = pick(prng, history.origins);
+        const at = pickRandomElement(prng, history.origins);
         const die = prng.below(10);
         if (die === 0) history.claim(at);
         else if (die === 1) history.write(at, []);
@@ -167,29 +189,39 @@ describe('compacting a token with gather', () => {
   /** Returns the claims of members a and b after each has claimed everything that the other had. */
   function settled(): ReplicaProgressTracker {
     const claims = new ReplicaProgressTracker();
-    claims.add(parseDot('a5'), parseDots('c3 d4'));
-    claims.add(parseDot('a8'), parseDots('c6 b1'));
-    claims.add(parseDot('b2'), parseDots('a5 c3 d4'));
-    claims.add(parseDot('a9'), parseDots('b2'));
-    claims.add(parseDot('b3'), parseDots('a9 c6 d4'));
-    claims.add(parseDot('a10'), parseDots('b3'));
+    claims.add(parseRecordId('a5'), parseRecordIds('c3 d4'));
+    claims.add(parseRecordId('a8'), parseRecordIds('c6 b1'));
+    claims.add(parseRecordId('b2'), parseRecordIds('a5 c3 d4'));
+    claims.add(parseRecordId('a9'), parseRecordIds('b2'));
+    claims.add(parseRecordId('b3'), parseRecordIds('a9 c6 d4'));
+    claims.add(parseRecordId('a10'), parseRecordIds('b3'));
     claims.settle([testId('a'), testId('b')]);
     return claims;
   }
 
   it('gather replaces entries with the earliest claim that dominates them', () => {
-    expect(compactCausalToken(settled(), testId('a'), parseDots('c2 d4'))).toEqual(parseDots('a5'));
-    expect(compactCausalToken(settled(), testId('a'), parseDots('c2 d4 b9'))).toEqual(parseDots('a5 b9'));
-    expect(compactCausalToken(settled(), testId('a'), parseDots('a7 c2 d4'))).toEqual(parseDots('a7'));
-    expect(compactCausalToken(settled(), testId('a'), parseDots('a2 c2'))).toEqual(parseDots('a5'));
+    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('c2 d4'))).toEqual(
+      parseRecordIds('a5'),
+    );
+    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('c2 d4 b9'))).toEqual(
+      parseRecordIds('a5 b9'),
+    );
+    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('a7 c2 d4'))).toEqual(
+      parseRecordIds('a7'),
+    );
+    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('a2 c2'))).toEqual(
+      parseRecordIds('a5'),
+    );
   });
 
   it('gather returns the token unchanged when the result would be no shorter or not yet stable', () => {
-    for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(parseDots)) {
+    for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(parseRecordIds)) {
       expect(compactCausalToken(settled(), testId('a'), token)).toBe(token);
     }
     const unsettled = new ReplicaProgressTracker();
-    unsettled.add(parseDot('a5'), parseDots('c3 d4'));
-    expect(compactCausalToken(unsettled, testId('a'), parseDots('c2 d4'))).toEqual(parseDots('c2 d4'));
+    unsettled.add(parseRecordId('a5'), parseRecordIds('c3 d4'));
+    expect(compactCausalToken(unsettled, testId('a'), parseRecordIds('c2 d4'))).toEqual(
+      parseRecordIds('c2 d4'),
+    );
   });
 });

@@ -1,6 +1,6 @@
 import type { ReplicaProgressTracker } from './claims.ts';
-import type { Dot } from './record.ts';
-import { sequenceOf } from './vector.ts';
+import type { CausalRecordId } from './record.ts';
+import { versionVectorEntryOf } from './vector.ts';
 
 /**
  * Returns the causal token of a client that held `token` and has now seen the record `seen`. An entry is
@@ -10,15 +10,15 @@ import { sequenceOf } from './vector.ts';
  */
 export function advanceCausalToken(
   claims: ReplicaProgressTracker,
-  token: readonly Dot[],
-  seen: Dot,
-  dependencies: readonly Dot[],
-): readonly Dot[] {
+  token: readonly CausalRecordId[],
+  seen: CausalRecordId,
+  dependencies: readonly CausalRecordId[],
+): readonly CausalRecordId[] {
   if (token.length === 0) return [{ origin: seen.origin, sequence: seen.sequence }];
   for (const { origin, sequence } of token) {
     if (claims.covered(origin, sequence, seen.origin) >= seen.sequence) return token;
   }
-  const kept: Dot[] = [{ origin: seen.origin, sequence: seen.sequence }];
+  const kept: CausalRecordId[] = [{ origin: seen.origin, sequence: seen.sequence }];
   for (const dot of token) {
     if (claims.covered(seen.origin, seen.sequence, dot.origin) >= dot.sequence) continue;
     if (dependencies.some((each) => each.origin === dot.origin && each.sequence >= dot.sequence)) continue;
@@ -35,11 +35,11 @@ export function advanceCausalToken(
 export function compactCausalToken(
   claims: ReplicaProgressTracker,
   claimer: string,
-  token: readonly Dot[],
-): readonly Dot[] {
+  token: readonly CausalRecordId[],
+): readonly CausalRecordId[] {
   if (token.length <= 1) return token;
-  const atMost = sequenceOf(claims.stable, claimer);
-  const kept: Dot[] = [];
+  const atMost = versionVectorEntryOf(claims.stable, claimer);
+  const kept: CausalRecordId[] = [];
   let at = 0;
   for (const dot of token) {
     const claim = dot.origin === claimer ? undefined : claims.claimOf(claimer, dot, atMost);

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { Write } from './record.ts';
-import { sequenceOf, type VersionVector } from './vector.ts';
+import { type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 /** The tombstones of one origin's stream. */
 interface Row {
@@ -48,7 +48,7 @@ export class TombstoneIndex {
   take(within: VersionVector): Write[] {
     const taken: Write[] = [];
     for (const [origin, row] of this.#rows) {
-      const upTo = sequenceOf(within, origin);
+      const upTo = versionVectorEntryOf(within, origin);
       const end = endOf(row, upTo);
       if (end === 0) continue;
       for (const tombstone of row.tombstones.splice(0, end)) {

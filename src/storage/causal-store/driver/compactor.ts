@@ -1,7 +1,7 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { Journal } from '../../journal/index.ts';
 import type { JournaledState } from '../core/ledger.ts';
-import { SnapshotScan } from '../core/scan.ts';
+import { IncrementalSnapshotScan } from '../core/scan.ts';
 import { limits } from '../limits.ts';
 
 export interface CompactorOptions {
@@ -38,7 +38,7 @@ export class JournalCompactor {
     // writes.
     if (ledger.isStaging || ledger.quarantines.length > 0) return;
     const { intake, state, buffers } = ledger;
-    const scan = new SnapshotScan(state, { tail: () => intake.waiting(), buffers });
+    const scan = new IncrementalSnapshotScan(state, { tail: () => intake.waiting(), buffers });
     const isTaken = journal.snapshot(
       () => chunksOf(scan, ledger.identityNote()),
       (outcome) => {
@@ -57,7 +57,7 @@ export class JournalCompactor {
 }
 
 /** Yields the replica's identity, and then its whole state. */
-function chunksOf(scan: SnapshotScan, identity: Uint8Array): () => Uint8Array | undefined {
+function chunksOf(scan: IncrementalSnapshotScan, identity: Uint8Array): () => Uint8Array | undefined {
   let first: Uint8Array | undefined = identity;
   return () => {
     const chunk = first ?? scan.next();

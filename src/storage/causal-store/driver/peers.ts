@@ -11,7 +11,7 @@ import {
   type MessageTraces,
 } from '../../../network/link/index.ts';
 import type { IncomingSnapshot } from '../core/events.ts';
-import type { SnapshotScan } from '../core/scan.ts';
+import type { IncrementalSnapshotScan } from '../core/scan.ts';
 import { limits } from '../limits.ts';
 import {
   decodeSnapshotHead,
@@ -35,7 +35,7 @@ export interface PeerListener {
   /** Whether the journal has capacity for more of the snapshot. */
   canStage(): boolean;
   snapshotLost(incoming: IncomingSnapshot): void;
-  snapshotSent(to: string, scan: SnapshotScan): void;
+  snapshotSent(to: string, scan: IncrementalSnapshotScan): void;
   /** The next message of records for a peer, when there is something to send. */
   nextRecords(address: string): Uint8Array | 'too-far-behind' | undefined;
   /** The peer's missing records have to be sent as a snapshot. */
@@ -126,7 +126,7 @@ export class PeerLinks {
    * Streams a snapshot to a peer. A peer that stops reading is abandoned, because no tombstone can be
    * collected during the scan.
    */
-  sendSnapshot(to: string, head: SnapshotHead, scan: SnapshotScan): void {
+  sendSnapshot(to: string, head: SnapshotHead, scan: IncrementalSnapshotScan): void {
     const { host, listener } = this.#options;
     const sender = new ChunkSender({
       clock: host.clock,

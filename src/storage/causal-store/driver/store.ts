@@ -11,7 +11,7 @@ import type {
   Report,
   ViewChangeResult,
 } from '../core/events.ts';
-import { stampsPerMs } from '../core/ledger.ts';
+import { timestampTicksPerMs } from '../core/ledger.ts';
 import { versionOf } from '../core/record.ts';
 import type { CausalReplicaCore } from '../core/replica.ts';
 import type { Page } from '../core/sorted-keys.ts';
@@ -19,7 +19,7 @@ import { limits } from '../limits.ts';
 import { decodeToken, encodeCausalToken } from '../token.ts';
 import { JournalCompactor } from './compactor.ts';
 import { PeerLinks } from './peers.ts';
-import { writeQuarantine } from './quarantine-file.ts';
+import { writeQuarantineFile } from './quarantine-file.ts';
 
 /** The events that the store reports to its observer. */
 export type StoreEvent =
@@ -73,7 +73,7 @@ type Keeping = {
   readonly traceparent?: string | undefined;
 };
 
-export interface StoreDependencies {
+export interface CausalStoreDependencies {
   readonly host: Host;
   readonly replica: CausalReplicaCore;
   readonly journal: Journal | undefined;
@@ -91,7 +91,7 @@ export interface StoreDependencies {
 
 /** A running replica of the causal store: its core, journal, links and clock. */
 export class CausalStore {
-  readonly #parts: StoreDependencies;
+  readonly #parts: CausalStoreDependencies;
   readonly #replica: CausalReplicaCore;
   readonly #group: number;
   readonly #appends: AppendQueue;
@@ -102,7 +102,7 @@ export class CausalStore {
   #timerMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
 
-  constructor(parts: StoreDependencies) {
+  constructor(parts: CausalStoreDependencies) {
     this.#parts = parts;
     const { host, replica, journal, address, session, clusterKey, traces, observe } = parts;
     this.#replica = replica;
@@ -230,7 +230,7 @@ export class CausalStore {
     const write = this.#replica.ledger.state.table.get(key);
     if (write === undefined) return undefined;
     const { stamp, origin: life, sequence } = versionOf(write);
-    return { value: write.value ?? null, writtenMs: stamp / stampsPerMs, life, sequence };
+    return { value: write.value ?? null, writtenMs: stamp / timestampTicksPerMs, life, sequence };
   }
 
   /** The members that this replica considers alive, in join order. */
@@ -349,7 +349,7 @@ export class CausalStore {
       host.clock.setTimer(0, kept);
       return;
     }
-    writeQuarantine(host.disk, folder, quarantine, (message) => {
+    writeQuarantineFile(host.disk, folder, quarantine, (message) => {
       if (message === undefined) {
         kept();
         return;

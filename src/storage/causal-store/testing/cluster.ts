@@ -33,7 +33,7 @@ export interface ClusterEvent {
   readonly [detail: string]: unknown;
 }
 
-export function addressOf(name: string): string {
+export function replicaAddressOf(name: string): string {
   return `${name}:${replicaPort}`;
 }
 
@@ -171,7 +171,7 @@ export class CausalStoreTestCluster {
   }
 
   changeView(at: string, whom: string, present: boolean): ViewChangeResult {
-    return this.#ask((done) => this.store(at).changeView(addressOf(whom), present, done));
+    return this.#ask((done) => this.store(at).changeView(replicaAddressOf(whom), present, done));
   }
 
   #ask<Answer>(begin: (done: (answer: Answer) => void) => void): Answer {

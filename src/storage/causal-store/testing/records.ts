@@ -1,11 +1,16 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { pick, randomId, randomNumber, randomText } from '../../../foundation/std/testing/index.ts';
+import {
+  pickRandomElement,
+  randomId,
+  randomNumber,
+  randomText,
+} from '../../../foundation/std/testing/index.ts';
 import type {
-  Dot,
+  CausalRecordId,
   EncodedRecord,
   IncarnationStartRecord,
   MemberChange,
-  ProgressClaim,
+  ProgressReportRecord,
   StoreRecord,
   VersionId,
   Write,
@@ -18,20 +23,20 @@ export function testId(letter: string): string {
 }
 
 /** Parses text such as `a1 b2` into record ids. */
-export function parseDots(text: string): Dot[] {
+export function parseRecordIds(text: string): CausalRecordId[] {
   return text
     .split(' ')
     .filter((word) => word !== '')
-    .map(parseDot);
+    .map(parseRecordId);
 }
 
-export function parseDot(word: string): Dot {
+export function parseRecordId(word: string): CausalRecordId {
   return { origin: testId(word.slice(0, 1)), sequence: Number(word.slice(1)) };
 }
 
 /** Parses text such as `a1 b2` into a vector. */
-export function parseVector(text: string): Map<string, number> {
-  return new Map(parseDots(text).map(({ origin, sequence }) => [origin, sequence]));
+export function parseVersionVector(text: string): Map<string, number> {
+  return new Map(parseRecordIds(text).map(({ origin, sequence }) => [origin, sequence]));
 }
 
 type Rest<R extends StoreRecord> = Partial<Omit<R, 'kind' | 'origin' | 'sequence' | 'dependencies'>> & {
@@ -42,7 +47,7 @@ type Rest<R extends StoreRecord> = Partial<Omit<R, 'kind' | 'origin' | 'sequence
 /**
  * Returns a write with a record id such as `a1`. The key defaults to `k` and the timestamp to the sequence.
  */
-export function writeRecord(word: string, { after = '', ...rest }: Rest<Write> = {}): Write {
+export function testWriteRecord(word: string, { after = '', ...rest }: Rest<Write> = {}): Write {
   return {
     ...head(word, after),
     kind: 'write',
@@ -53,7 +58,7 @@ export function writeRecord(word: string, { after = '', ...rest }: Rest<Write> =
   };
 }
 
-export function claimRecord(word: string, after: string, isEcho = false): ProgressClaim {
+export function progressReportRecord(word: string, after: string, isEcho = false): ProgressReportRecord {
   return { ...head(word, after), kind: 'claim', isEcho };
 }
 
@@ -61,7 +66,7 @@ export function incarnationStartRecord(
   word: string,
   { after = '', ...rest }: Rest<IncarnationStartRecord> = {},
 ): IncarnationStartRecord {
-  const { origin } = parseDot(word);
+  const { origin } = parseRecordId(word);
   return {
     ...head(word, after),
     kind: 'opening',
@@ -89,19 +94,19 @@ export function toEncodedRecord(record: StoreRecord): EncodedRecord {
 }
 
 function head(word: string, after: string) {
-  const { origin, sequence } = parseDot(word);
-  return { group: 0, origin, sequence, stamp: sequence, dependencies: parseDots(after) };
+  const { origin, sequence } = parseRecordId(word);
+  return { group: 0, origin, sequence, stamp: sequence, dependencies: parseRecordIds(after) };
 }
 
 /** Returns a random valid record. */
 export function randomRecord(prng: Prng): StoreRecord {
-  const { origin, sequence } = randomDot(prng);
+  const { origin, sequence } = randomRecordId(prng);
   const base = {
-    group: pick(prng, [0, 1, 300]),
+    group: pickRandomElement(prng, [0, 1, 300]),
     origin,
     sequence,
     stamp: randomNumber(prng),
-    dependencies: Array.from({ length: prng.below(4) }, () => randomDot(prng)),
+    dependencies: Array.from({ length: prng.below(4) }, () => randomRecordId(prng)),
   };
   switch (prng.below(4)) {
     case 0:
@@ -123,7 +128,7 @@ export function randomRecord(prng: Prng): StoreRecord {
         address: randomAddress(prng),
         leaves: prng.chance(0.5) ? randomAddress(prng) : undefined,
         abandons: Array.from({ length: prng.below(3) }, () => randomId(prng)),
-        vouches: Array.from({ length: prng.below(3) }, () => randomDot(prng)),
+        vouches: Array.from({ length: prng.below(3) }, () => randomRecordId(prng)),
         handsIn: prng.below(1000),
       };
     default: {
@@ -139,12 +144,12 @@ function randomAddress(prng: Prng): string {
   return `r${prng.below(10)}:${1 + prng.below(65_535)}`;
 }
 
-export function randomDot(prng: Prng): Dot {
+export function randomRecordId(prng: Prng): CausalRecordId {
   return { origin: randomId(prng), sequence: 1 + randomNumber(prng, 2 ** 40) };
 }
 
 function randomVersion(prng: Prng, stampMax: number): VersionId {
-  return { stamp: prng.below(2) * Math.floor(stampMax / 2), ...randomDot(prng) };
+  return { stamp: prng.below(2) * Math.floor(stampMax / 2), ...randomRecordId(prng) };
 }
 
 /** Generates values of any length, small ones as often as large ones. */

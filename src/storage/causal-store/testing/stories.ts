@@ -1,7 +1,7 @@
-import { AnnotatedRun } from './story.ts';
+import { CausalStoreWalkthrough } from './story.ts';
 
 /** Annotated example runs for newcomers, generated on the simulator. */
-export const annotatedRuns: Readonly<Record<string, () => string>> = {
+export const causalStoreWalkthroughs: Readonly<Record<string, () => string>> = {
   'read-elsewhere': readElsewhere,
   'cut-link': cutLink,
   'both-sides': bothSides,
@@ -10,7 +10,7 @@ export const annotatedRuns: Readonly<Record<string, () => string>> = {
 };
 
 function readElsewhere(): string {
-  const story = new AnnotatedRun('A client reads elsewhere what it has written', 3);
+  const story = new CausalStoreWalkthrough('A client reads elsewhere what it has written', 3);
   story.say(
     'Every answer carries a token: what this client has seen. Ann writes at r1 and reads at r2.',
     'r1.1:2 is the second record of the first life of r1; its first said that r1 had started.',
@@ -50,7 +50,10 @@ function readElsewhere(): string {
 }
 
 function cutLink(): string {
-  const story = new AnnotatedRun('A link is cut for a while, and what comes over it later waits', 3);
+  const story = new CausalStoreWalkthrough(
+    'A link is cut for a while, and what comes over it later waits',
+    3,
+  );
   const ann = story.client('Ann');
   const ben = story.client('Ben');
   ann.put('r1', 'fruit', 'apple');
@@ -89,7 +92,7 @@ function cutLink(): string {
 }
 
 function bothSides(): string {
-  const story = new AnnotatedRun('Both sides of a partition write the same keys', 3);
+  const story = new CausalStoreWalkthrough('Both sides of a partition write the same keys', 3);
   const ann = story.client('Ann');
   const ben = story.client('Ben');
   ann.put('r1', 'fruit', 'apple');
@@ -123,7 +126,7 @@ function bothSides(): string {
 }
 
 function deleteForgotten(): string {
-  const story = new AnnotatedRun('A delete leaves a tombstone until everybody has it', 3);
+  const story = new CausalStoreWalkthrough('A delete leaves a tombstone until everybody has it', 3);
   const { cluster } = story;
   const ann = story.client('Ann');
   ann.put('r1', 'fruit', 'apple');
@@ -168,7 +171,10 @@ function deleteForgotten(): string {
 }
 
 function comesBack(): string {
-  const story = new AnnotatedRun('A replica that was removed comes back with writes of its own', 3);
+  const story = new CausalStoreWalkthrough(
+    'A replica that was removed comes back with writes of its own',
+    3,
+  );
   const { cluster } = story;
   const ann = story.client('Ann');
   const ben = story.client('Ben');

@@ -1,10 +1,10 @@
 import type { Partition } from '../../../verification/simulator/index.ts';
 import type { StoreRecord } from '../core/record.ts';
 import { decodeToken, type StoreResult } from '../index.ts';
-import { addressOf, CausalStoreTestCluster, causalTokenOf } from './cluster.ts';
+import { CausalStoreTestCluster, causalTokenOf, replicaAddressOf } from './cluster.ts';
 
 /** A cluster whose events are recorded line by line, each with its time in seconds. */
-export class AnnotatedRun {
+export class CausalStoreWalkthrough {
   readonly cluster: CausalStoreTestCluster;
   readonly #lines: string[] = [];
   /** Display names by incarnation: `r1.2` is the second incarnation of r1. */
@@ -31,8 +31,8 @@ export class AnnotatedRun {
     this.#lines.push(`${(this.cluster.nowMs / 1000).toFixed(1).padStart(6)} s  ${line}`);
   }
 
-  client(name: string): AnnotatedRunClient {
-    return new AnnotatedRunClient(this, name);
+  client(name: string): WalkthroughClient {
+    return new WalkthroughClient(this, name);
   }
 
   /** Advances the simulated time. */
@@ -70,7 +70,7 @@ export class AnnotatedRun {
   changeView(at: string, whom: string, present: boolean): void {
     const answer = this.cluster.changeView(at, whom, present);
     const asked = present ? 'PUT' : 'DELETE';
-    this.tell(`the operator at ${at}: ${asked} /view ${addressOf(whom)}: ${answer.kind}`);
+    this.tell(`the operator at ${at}: ${asked} /view ${replicaAddressOf(whom)}: ${answer.kind}`);
   }
 
   vector(applied: ReadonlyMap<string, number>): string {
@@ -106,12 +106,12 @@ export class AnnotatedRun {
 }
 
 /** A client that carries its token from each response to the next request. */
-export class AnnotatedRunClient {
-  readonly #story: AnnotatedRun;
+export class WalkthroughClient {
+  readonly #story: CausalStoreWalkthrough;
   readonly #name: string;
   token = '';
 
-  constructor(story: AnnotatedRun, name: string) {
+  constructor(story: CausalStoreWalkthrough, name: string) {
     this.#story = story;
     this.#name = name;
   }
@@ -131,7 +131,7 @@ export class AnnotatedRunClient {
   }
 
   /** Takes over the token of another client. */
-  hears(from: AnnotatedRunClient): void {
+  hears(from: WalkthroughClient): void {
     this.token = from.token;
     this.#story.tell(`${this.#name} hears of it from ${from.#name}, and has the token ${this.#shown}`);
   }

@@ -5,11 +5,11 @@ export { migrationStepsOf } from '../migrations/list.ts';
 export { splitSqlStatements } from '../migrations/script.ts';
 export { engineFactory, openDatabaseOnEngine } from '../open.ts';
 export {
-  mapSql,
+  mapSqlSegments,
   quoteIdentifier,
   quoteLiteral,
-  sqlOutlineOf,
+  stripSqlLiteralsAndComments,
   tokenizeSql,
   usesPlatformTables,
 } from '../sql-text.ts';
-export { tableTypes } from '../table-types/table-types.ts';
+export { generateTableTypes } from '../table-types/table-types.ts';

@@ -1,7 +1,7 @@
 import { type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../engine.ts';
-import { floatMarker } from '../values/catalog.ts';
+import { floatBindingMarkerTable } from '../values/catalog.ts';
 import { type AnyTables, type MigrationStep, migrationTitleOf } from './list.ts';
 
 type Db = Kysely<AnyTables>;
@@ -102,7 +102,7 @@ export function unrecordedMigrations(
 }
 
 /** The transaction must hold the migration lock. */
-export async function record(
+export async function recordMigrations(
   tx: Db,
   system: DatabaseEngine['system'],
   owner: string,
@@ -112,7 +112,9 @@ export async function record(
   const tables = await historyTables(tx, system);
   if (!tables.includes('holdfast_migrations')) {
     if (system === 'sqlite' && tables.includes('schema_versions')) {
-      await sql`CREATE TABLE IF NOT EXISTS ${sql.table(floatMarker)} (unused INTEGER)`.execute(tx);
+      await sql`CREATE TABLE IF NOT EXISTS ${sql.table(floatBindingMarkerTable)} (unused INTEGER)`.execute(
+        tx,
+      );
     }
     await sql.raw(`CREATE TABLE holdfast_migrations ${historyTableSql.holdfast_migrations}`).execute(tx);
   }

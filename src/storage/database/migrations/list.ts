@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Transaction } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { sqlOutlineOf, tokenizeSql } from '../sql-text.ts';
+import { stripSqlLiteralsAndComments, tokenizeSql } from '../sql-text.ts';
 
 /** The table types of a database whose tables are not declared: any name is accepted. */
 // biome-ignore lint/suspicious/noExplicitAny: Kysely's own way to switch off the checks of names
@@ -19,11 +19,11 @@ export interface MigrationOptions {
   /** Checksums of earlier texts of this migration, which databases may have applied instead. */
   readonly replaces?: readonly string[] | undefined;
   /** Set by `migrationsIn`. */
-  readonly origin?: MigrationOrigin | undefined;
+  readonly origin?: MigrationFileIdentity | undefined;
 }
 
 /** Identifies a migration's file by the values that other migration tools record for it. */
-export interface MigrationOrigin {
+export interface MigrationFileIdentity {
   readonly name: string;
   readonly sha256: string;
   /** From the journal of drizzle-kit. */
@@ -98,7 +98,8 @@ function problemOf({
     return 'must be a statement, a list of statements or a function';
   }
   const usesSession =
-    transaction === false && texts.some((text) => /^(set|begin|start)\b/.test(sqlOutlineOf(text)));
+    transaction === false &&
+    texts.some((text) => /^(set|begin|start)\b/.test(stripSqlLiteralsAndComments(text)));
   return usesSession
     ? 'cannot use SET or BEGIN without a transaction: each statement has its own connection'
     : undefined;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import pg from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
-import { expectAdoption, releasedMigrations } from '../testing/migrations-acceptance.ts';
+import { expectOldDatabaseAccepted, releasedMigrations } from '../testing/migrations-acceptance.ts';
 import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
 
@@ -14,7 +14,7 @@ async function releasedPlace() {
 }
 
 it('a database of release 0b06e541 is adopted, and its columns keep their meaning', async () => {
-  await expectAdoption(await releasedPlace(), { is_sale: true, note: { a: 1 } });
+  await expectOldDatabaseAccepted(await releasedPlace(), { is_sale: true, note: { a: 1 } });
 });
 
 it('a program starts on a read-only database whose checksums it cannot record', async () => {

@@ -2,7 +2,7 @@ import { copyFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
 import { SqliteConnection } from '../sqlite/connection.ts';
-import { expectAdoption, releasedMigrations } from '../testing/migrations-acceptance.ts';
+import { expectOldDatabaseAccepted, releasedMigrations } from '../testing/migrations-acceptance.ts';
 import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newSqlite } from '../testing/place.ts';
 
@@ -74,7 +74,7 @@ it('an instance keeps writing while another drops a column, rebuilds a table and
 it('a SQLite file of release 0b06e541 is adopted, and its columns keep their meaning', async () => {
   const { place } = await removeAfterTest(newSqlite());
   copyFileSync(new URL('testdata/0b06e541.sqlite', import.meta.url), place.file);
-  await expectAdoption(place, { is_sale: 1, note: '{"a":1}' });
+  await expectOldDatabaseAccepted(place, { is_sale: 1, note: '{"a":1}' });
 });
 
 it('a SQLite file of release 0b06e541 binds numbers as floats, until its marker is dropped', async () => {

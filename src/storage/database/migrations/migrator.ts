@@ -7,13 +7,13 @@ import { kyselyPropsOf } from '../dialect.ts';
 import { DatabaseUnavailable, ForeignKeysEnforcedError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { withRetries } from '../retry.ts';
-import { mapSql, sqlOutlineOf } from '../sql-text.ts';
-import { expandPlaceholders, placeholders } from '../values/types.ts';
+import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
+import { columnTypePlaceholders, expandTypePlaceholders } from '../values/types.ts';
 import {
   checkMigrationHistory,
   type MigrationHistory,
   readMigrationHistory,
-  record,
+  recordMigrations,
   unrecordedMigrations,
 } from './history.ts';
 import {
@@ -82,7 +82,7 @@ export class Migrator {
       const history = await this.check(tx);
       const steps = unrecordedMigrations(history, this.#steps);
       if (steps.length > 0)
-        await record(tx, this.#options.engine.system, this.#owner, steps, history.version);
+        await recordMigrations(tx, this.#options.engine.system, this.#owner, steps, history.version);
     };
     await this.#db('migration')
       .transaction()
@@ -134,7 +134,7 @@ export class Migrator {
     const db = isOutside ? this.#db('migration lock') : tx;
     if ((await this.check(db)).version >= step.version) return [];
     if (step.origin !== undefined && (await isAppliedByAnotherTool(db, system, step.origin))) {
-      await record(bookkeeping(tx), system, this.#owner, [step], step.version);
+      await recordMigrations(bookkeeping(tx), system, this.#owner, [step], step.version);
       return [];
     }
 
@@ -144,29 +144,30 @@ export class Migrator {
       system === 'postgresql' && step.origin !== undefined && !(await isCurrentSchemaPublic(db));
     if (typeof step.up === 'function') await step.up(tx);
     for (const source of typeof step.up === 'function' ? [] : [step.up].flat()) {
-      let text = expandPlaceholders(isRelocated ? withoutPublicSchema(source) : source, system);
-      if (step.transaction !== false && / index concurrently /.test(sqlOutlineOf(text))) {
+      let text = expandTypePlaceholders(isRelocated ? withoutPublicSchema(source) : source, system);
+      if (step.transaction !== false && / index concurrently /.test(stripSqlLiteralsAndComments(text))) {
         throw new Error('CONCURRENTLY cannot run in a transaction: write { up, transaction: false }.');
       }
       // On SQLite, CONCURRENTLY is removed. There is only one writer anyway, the transaction serves as the
       // lock, and only VACUUM cannot run in one.
       if (system === 'sqlite')
-        text = mapSql(text, (code) => code.replace(/(?<=index)\s+concurrently\b/i, ''));
+        text = mapSqlSegments(text, (code) => code.replace(/(?<=index)\s+concurrently\b/i, ''));
       else if (isOutside) await dropInvalidIndex(db, text);
       const execute = () => sql.raw(text).execute(db);
       // Outside a transaction the earlier statements have committed, so only this one is repeated.
       if (isOutside) await this.#whenFree(step, execute);
-      else if (step.transaction === false && sqlOutlineOf(text).startsWith('vacuum')) remaining.push(text);
+      else if (step.transaction === false && stripSqlLiteralsAndComments(text).startsWith('vacuum'))
+        remaining.push(text);
       else await execute();
     }
-    await record(bookkeeping(tx), system, this.#owner, [step], step.version);
+    await recordMigrations(bookkeeping(tx), system, this.#owner, [step], step.version);
     return remaining;
   }
 
   /** Creates the schema and the type that the migration needs on PostgreSQL. */
   async #prepare(db: Kysely<AnyTables>, { up }: MigrationStep): Promise<void> {
     const { schema } = this.#options.engine;
-    const json = placeholders.json.postgresql;
+    const json = columnTypePlaceholders.json.postgresql;
     const select = sql<{ schema: unknown; type: unknown }>`SELECT current_schema() AS schema,
       to_regtype(${json}) AS type`;
     const [found] = (await select.execute(db)).rows;
@@ -185,7 +186,7 @@ export class Migrator {
 
 /** A failed concurrent build leaves an invalid index, which IF NOT EXISTS would accept as complete. */
 async function dropInvalidIndex(db: Kysely<AnyTables>, text: string): Promise<void> {
-  const code = mapSql(
+  const code = mapSqlSegments(
     text,
     (part) => part.replaceAll(/[.(]/g, ' $& '),
     (part) => (part.startsWith('"') ? ` ${part} ` : ' '),

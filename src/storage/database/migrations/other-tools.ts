@@ -1,12 +1,12 @@
 import { type Kysely, sql } from 'kysely';
 import type { DatabaseEngine } from '../engine.ts';
-import type { AnyTables, MigrationOrigin } from './list.ts';
+import type { AnyTables, MigrationFileIdentity } from './list.ts';
 
 /** Whether Prisma or Drizzle has recorded this file as applied, before the project moved to Holdfast. */
 export async function isAppliedByAnotherTool(
   db: Kysely<AnyTables>,
   system: DatabaseEngine['system'],
-  { name, sha256, createdAtMs }: MigrationOrigin,
+  { name, sha256, createdAtMs }: MigrationFileIdentity,
 ): Promise<boolean> {
   const hasRow = async (query: ReturnType<typeof sql>): Promise<boolean> =>
     (await query.execute(db)).rows.length > 0;

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { mapSql, sqlOutlineOf } from '../sql-text.ts';
+import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { MigrationOptions } from './list.ts';
 
 /** Where dbmate, goose, sql-migrate and node-pg-migrate begin the statements that undo a migration. */
@@ -22,8 +22,10 @@ const hasBlock = /^\s*create\s+(temp(orary)?\s+|or\s+replace\s+)?(trigger|functi
 export function parseMigrationScript(text: string, file: string): MigrationOptions {
   const script = text.slice(0, downMarker.exec(text)?.index).replaceAll(psqlGuard, '');
   // The script's own transaction control is removed, because the migration already runs in a transaction.
-  const up = splitSqlStatements(script).filter((each) => !transactionControl.test(sqlOutlineOf(each)));
-  const isOutside = up.some((each) => needsNoTransaction.test(sqlOutlineOf(each)));
+  const up = splitSqlStatements(script).filter(
+    (each) => !transactionControl.test(stripSqlLiteralsAndComments(each)),
+  );
+  const isOutside = up.some((each) => needsNoTransaction.test(stripSqlLiteralsAndComments(each)));
   const options = { ...(isOutside && { transaction: false }), ...optionsIn(script, file) };
 
   if (options.transaction === false) refuseSettings(up, file);
@@ -57,7 +59,7 @@ export function splitSqlStatements(script: string): string[] {
     if (breakpoint.test(text)) return ';'.padEnd(text.length);
     return (/^(--|\/\*)/.test(text) ? ' ' : '_').repeat(text.length);
   };
-  const code = mapSql(script, (part) => part.replaceAll(/`[^`]*`/g, masked), masked);
+  const code = mapSqlSegments(script, (part) => part.replaceAll(/`[^`]*`/g, masked), masked);
 
   const statements: string[] = [];
   let start = 0;

@@ -7,7 +7,7 @@ import { limits } from '../limits.ts';
 import { splitServerUrls } from '../place.ts';
 import { WalPositionHistory } from './core/positions.ts';
 import type { PoolOptions } from './pool.ts';
-import { Server } from './server.ts';
+import { PostgresServerHandle } from './server.ts';
 
 export interface PostgresHostGroupOptions extends PoolOptions {
   readonly log: Logger | undefined;
@@ -15,20 +15,20 @@ export interface PostgresHostGroupOptions extends PoolOptions {
 
 /** Checks the health of all servers, and follows the primary. It never promotes a server. */
 export class PostgresHostGroup {
-  readonly servers: readonly Server[];
+  readonly servers: readonly PostgresServerHandle[];
   readonly positions = new WalPositionHistory(limits.positionsMax);
   readonly #clock: Clock;
   readonly #log: Logger | undefined;
   /** The highest timeline seen, by system identifier. A primary on a lower one has been replaced. */
   readonly #timelines = new Map<string, number>();
-  readonly #timers = new Map<Server, Timer>();
-  readonly #loggedRoles = new Map<Server, DatabaseServerState['role']>();
+  readonly #timers = new Map<PostgresServerHandle, Timer>();
+  readonly #loggedRoles = new Map<PostgresServerHandle, DatabaseServerState['role']>();
   /** The server that was the primary last; it may be down. */
-  #primary: Server | undefined;
+  #primary: PostgresServerHandle | undefined;
   #isClosed = false;
 
   constructor(url: string, options: PostgresHostGroupOptions) {
-    this.servers = splitServerUrls(url).map((address) => new Server(address, options));
+    this.servers = splitServerUrls(url).map((address) => new PostgresServerHandle(address, options));
     this.#clock = options.clock;
     this.#log = options.log;
   }
@@ -50,7 +50,7 @@ export class PostgresHostGroup {
   }
 
   /** Throws a transient error while there is none. A read-only primary still serves reads. */
-  primary(purpose: 'read' | 'write'): Server {
+  primary(purpose: 'read' | 'write'): PostgresServerHandle {
     const primary = this.#primary;
     const role = primary && this.roleOf(primary);
     const isUsable = role === 'primary' || (role === 'read-only' && purpose === 'read');
@@ -62,7 +62,7 @@ export class PostgresHostGroup {
     throw new DatabaseUnavailable(new Error(why), { isTransient: !this.#isClosed });
   }
 
-  roleOf(server: Server): DatabaseServerState['role'] {
+  roleOf(server: PostgresServerHandle): DatabaseServerState['role'] {
     const { health } = server;
     if (health === undefined) return 'down';
     if (health.timelineId < (this.#timelines.get(health.systemId) ?? 0)) return 'stale';
@@ -87,7 +87,7 @@ export class PostgresHostGroup {
   }
 
   /** Each server has its own loop, so one that hangs does not delay finding the new primary. */
-  #probed(server: Server): void {
+  #probed(server: PostgresServerHandle): void {
     if (this.#isClosed) return;
     this.#elect();
     const role = this.roleOf(server);
@@ -110,7 +110,7 @@ export class PostgresHostGroup {
     const previous = this.#primary;
     // The primary of an unrelated cluster, listed by mistake, must not take over: it has other data.
     const systemId = this.positions.requiredFor(Number.NEGATIVE_INFINITY)?.timeline.split('/')[0];
-    const isCandidate = (server: Server | undefined): boolean => {
+    const isCandidate = (server: PostgresServerHandle | undefined): boolean => {
       const health = server?.health;
       if (health === undefined || health.mode === 'standby') return false;
       if (this.servers.length > 1 && systemId !== undefined && health.systemId !== systemId) return false;
@@ -121,7 +121,7 @@ export class PostgresHostGroup {
     if (this.#primary !== previous) previous?.disconnect();
   }
 
-  #logRole(server: Server, role: DatabaseServerState['role']): void {
+  #logRole(server: PostgresServerHandle, role: DatabaseServerState['role']): void {
     const before = this.#loggedRoles.get(server);
     this.#loggedRoles.set(server, role);
     const isHealthy = role === 'primary' || role === 'replica';

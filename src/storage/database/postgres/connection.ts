@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import { markStatementOutdated } from './errors.ts';
 import { PreparedStatements } from './prepared.ts';
 import { type QueryOptions, StatementQuery } from './query.ts';
-import { noScope, type ServiceScope } from './scope.ts';
+import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts';
 import { initialSettingsSql, platformSettingsSql } from './settings.ts';
 
 /**
@@ -30,11 +30,11 @@ export class PostgresConnection {
   /** Set while the connection is reserved. It is then released to the reservation, not to the pool. */
   onReturn: ((isBroken: boolean) => void) | undefined;
   /** The settings of the service that currently uses the connection. */
-  scope: ServiceScope = noScope;
+  scope: ServiceSessionSettings = defaultSessionSettings;
   readonly #client: pg.PoolClient & pg.Client;
   readonly #clock: Clock;
   readonly #defaultTimeoutMs: number;
-  readonly #states = new Map<ServiceScope, ScopeState>();
+  readonly #states = new Map<ServiceSessionSettings, ScopeState>();
   #initialSettings: readonly string[] = [];
   #mayPrepare = false;
   #onRelease: (() => void) | undefined;
@@ -74,7 +74,7 @@ export class PostgresConnection {
   }
 
   /** Hands the connection to a service, until `release`. */
-  lend(scope: ServiceScope, onRelease: () => void): this {
+  lend(scope: ServiceSessionSettings, onRelease: () => void): this {
     this.scope = scope;
     this.#onRelease = onRelease;
     return this;

@@ -1,23 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { bookkeeping, sql } from '../index.ts';
-import { add, noteTextsOf, openNotes, removeAfterTest } from '../testing/open.ts';
+import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest } from '../testing/open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
 
 async function opened() {
   const { place } = await removeAfterTest(newPostgres());
-  return { url: place.url, db: await openNotes(place) };
+  return { url: place.url, db: await openNotesDatabase(place) };
 }
 
 // Each case has the same outcome whether or not the platform's statements are deferred.
 describe.each(['ordinary', 'deferred'] as const)('%s statements of the platform', (kind) => {
-  const note = (tx, text) => add(bookkeeping(tx, kind), text);
+  const note = (tx, text) => insertNote(bookkeeping(tx, kind), text);
 
   it('run in their order, also as the first, the last and the only statement', async () => {
     const { db } = await opened();
     const seen = await db.transaction().execute(async (tx) => {
       await note(tx, 'first');
       const texts = await noteTextsOf(tx);
-      await add(tx, 'of the handler');
+      await insertNote(tx, 'of the handler');
       await note(tx, 'last');
       return texts;
     });
@@ -46,10 +46,10 @@ describe.each(['ordinary', 'deferred'] as const)('%s statements of the platform'
 
   it('fail the transaction if one of them fails, and leave its connection usable', async () => {
     const { db } = await opened();
-    await add(db, 'taken');
+    await insertNote(db, 'taken');
     for (const isAlone of [false, true]) {
       const failing = db.transaction().execute(async (tx) => {
-        if (!isAlone) await add(tx, 'of the handler');
+        if (!isAlone) await insertNote(tx, 'of the handler');
         await note(tx, 'taken');
       });
       await expect(failing).rejects.toMatchObject({ code: '23505' });

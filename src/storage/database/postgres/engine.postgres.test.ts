@@ -3,18 +3,24 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeError } from '../../../foundation/std/index.ts';
 import { Meter } from '../../../foundation/telemetry/index.ts';
 import { isOutcomeUnknown, sql } from '../index.ts';
-import { openEngine } from '../open.ts';
-import { databaseAcceptance, idleAcceptance } from '../testing/acceptance.ts';
-import { add, host, noteTextsOf, openNotes, removeAfterTest } from '../testing/open.ts';
+import { openDatabaseEngine } from '../open.ts';
+import { databaseAcceptance, idleTransactionAcceptance } from '../testing/acceptance.ts';
+import {
+  databaseTestHost,
+  insertNote,
+  noteTextsOf,
+  openNotesDatabase,
+  removeAfterTest,
+} from '../testing/open.ts';
 import { FaultyProxy, newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
 
 databaseAcceptance('PostgreSQL', newPostgres);
-idleAcceptance('PostgreSQL', newPostgres);
+idleTransactionAcceptance('PostgreSQL', newPostgres);
 
 async function behindProxy() {
   const proxy = await FaultyProxy.start((await removeAfterTest(newPostgres())).place.url);
   onTestFinished(() => proxy.close());
-  return { proxy, db: await openNotes({ url: proxy.url }) };
+  return { proxy, db: await openNotesDatabase({ url: proxy.url }) };
 }
 
 describe('a lost connection', () => {
@@ -22,7 +28,7 @@ describe('a lost connection', () => {
     'a connection lost at the %s of COMMIT stores the change once',
     async (what) => {
       const { proxy, db } = await behindProxy();
-      await add(db, 'a');
+      await insertNote(db, 'a');
       const increment = (on: Pick<typeof db, 'updateTable'>) =>
         on.updateTable('notes').set({ count: sql`count + 1` }).returning('count').execute();
       const [alone] = await Promise.all([increment(db), proxy.loseNextCommit(what)]);
@@ -40,7 +46,7 @@ describe('a lost connection', () => {
       RETURN NULL; END $$`.execute(db);
     await sql`CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON notes INITIALLY DEFERRED
       FOR EACH ROW EXECUTE FUNCTION die_once()`.execute(db);
-    await Promise.all([proxy.loseNextCommit('response'), add(db, 'a')]);
+    await Promise.all([proxy.loseNextCommit('response'), insertNote(db, 'a')]);
     expect(await noteTextsOf(db)).toEqual(['a']);
   });
 
@@ -81,9 +87,9 @@ describe('a lost connection', () => {
     expect(await noteTextsOf(db)).toEqual([]);
     let attempts = 0;
     await db.exclusively(async (tx) => {
-      await add(tx, 'a');
+      await insertNote(tx, 'a');
       if (++attempts === 1) proxy.cut();
-      await add(tx, 'b');
+      await insertNote(tx, 'b');
     });
     expect([attempts, await noteTextsOf(db)]).toEqual([2, ['a', 'b']]);
   });
@@ -92,8 +98,8 @@ describe('a lost connection', () => {
 it.each(['transaction', 'statement'])(
   'an exclusive transaction loses no update of a concurrent %s',
   async (how) => {
-    const db = await openNotes((await removeAfterTest(newPostgres())).place);
-    await add(db, 'a');
+    const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
+    await insertNote(db, 'a');
     const addTen = (on: Pick<typeof db, 'updateTable'>) =>
       on.updateTable('notes').set({ count: sql`count + 10` }).execute();
     let attempts = 0;
@@ -114,7 +120,10 @@ it.each(['transaction', 'statement'])(
 
 it('no pipelined statement runs after a failed BEGIN', async () => {
   const { place } = await removeAfterTest(newPostgres());
-  const [db, engine] = [await openNotes(place), await openEngine(place, { host })];
+  const [db, engine] = [
+    await openNotesDatabase(place),
+    await openDatabaseEngine(place, { host: databaseTestHost }),
+  ];
   onTestFinished(() => engine.close());
   const session = await engine.begin({ isolationLevel: 'snapshot' });
   const insert = (text) =>
@@ -125,10 +134,10 @@ it('no pipelined statement runs after a failed BEGIN', async () => {
 });
 
 it('a single write takes two round trips, and an empty transaction none', async () => {
-  const db = await openNotes((await removeAfterTest(newPostgres())).place);
+  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
   const sent = vi.spyOn(pg.Client.prototype, 'query');
   onTestFinished(() => sent.mockRestore());
-  await add(db, 'a');
+  await insertNote(db, 'a');
   await db.transaction().execute(async () => {});
   const texts = sent.mock.calls.map(([query]) => query.text ?? query);
   expect(texts.filter((text) => !text.includes('pg_is_in_recovery'))).toEqual([
@@ -138,24 +147,24 @@ it('a single write takes two round trips, and an empty transaction none', async 
 });
 
 it('a first statement whose parameter cannot be serialized leaves the connection usable', async () => {
-  const db = await openNotes((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
-  await expect(add(db, { big: 1n })).rejects.toThrow('BigInt');
-  await add(db, 'a');
+  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
+  await expect(insertNote(db, { big: 1n })).rejects.toThrow('BigInt');
+  await insertNote(db, 'a');
   expect(await noteTextsOf(db)).toEqual(['a']);
 });
 
 it('in session mode, PgBouncer needs one server connection more than poolSize', async () => {
   const { url } = (await removeAfterTest(newPostgres())).place;
   const { place } = await removeAfterTest(startPgBouncer(url, ['default_pool_size = 3']));
-  const db = await openNotes(place, { poolSize: 2 });
+  const db = await openNotesDatabase(place, { poolSize: 2 });
   const select = sql`SELECT pg_backend_pid() AS pid, pg_sleep(0.05)`;
   const results = await Promise.all(Array.from({ length: 6 }, () => select.execute(db)));
   expect(new Set(results.map(({ rows }) => rows[0].pid)).size).toBe(2);
-  await expect(openNotes(place)).rejects.toThrow('cannot be opened');
+  await expect(openNotesDatabase(place)).rejects.toThrow('cannot be opened');
 });
 
 it('a manual transaction is not retried, and a lone statement reads committed data', async () => {
-  const db = await openNotes((await removeAfterTest(newPostgres())).place);
+  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
   const level = sql<string>`current_setting('transaction_isolation')`;
   await db.insertInto('notes').values({ text: level }).execute();
   const tx = await db.startTransaction().execute();
@@ -169,7 +178,7 @@ it('a manual transaction is not retried, and a lone statement reads committed da
 });
 
 it('an error quotes no parameter that PostgreSQL could not convert', async () => {
-  const db = await openNotes((await removeAfterTest(newPostgres())).place);
+  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
   const error = await sql`SELECT 1 FROM notes WHERE count = ${'secret'}`
     .execute(db)
     .catch((thrown) => thrown);
@@ -185,19 +194,21 @@ it.each([
   async (value, intervalMs) => {
     const { url } = (await removeAfterTest(newPostgres())).place;
     const delays: number[] = [];
-    const clock = Object.create(host.clock, {
-      nowMs: { value: () => host.clock.nowMs() },
-      setTimer: { value: (ms: number, run: () => void) => delays.push(ms) && host.clock.setTimer(ms, run) },
+    const clock = Object.create(databaseTestHost.clock, {
+      nowMs: { value: () => databaseTestHost.clock.nowMs() },
+      setTimer: {
+        value: (ms: number, run: () => void) => delays.push(ms) && databaseTestHost.clock.setTimer(ms, run),
+      },
     });
     const place = { url: `${url}?options=-c%20default_transaction_read_only%3D${value}` };
-    const engine = await openEngine(place, { host: { clock, random: host.random } });
+    const engine = await openDatabaseEngine(place, { host: { clock, random: databaseTestHost.random } });
     onTestFinished(() => engine.close());
     expect(delays.at(-1)).toBe(intervalMs);
   },
 );
 
 it('transaction_timeout is reported as unavailable, and the connection is replaced', async () => {
-  const db = await openNotes((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
+  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
   const { rows } = await sql`SELECT 1 FROM pg_settings WHERE name = 'transaction_timeout'`.execute(db);
   // Servers before version 17 lack the setting, and can only raise its error.
   const statements =
@@ -206,7 +217,7 @@ it('transaction_timeout is reported as unavailable, and the connection is replac
       : ["DO $$ BEGIN RAISE SQLSTATE '25P04'; END $$"];
 
   const slow = db.transaction().execute(async (tx) => {
-    await add(tx, 'a');
+    await insertNote(tx, 'a');
     for (const text of statements) await sql.raw(text).execute(tx);
   });
 
@@ -216,8 +227,8 @@ it('transaction_timeout is reported as unavailable, and the connection is replac
 
 it('a deadlock is retried', async () => {
   const meter = new Meter();
-  const db = await openNotes((await removeAfterTest(newPostgres())).place, { meter });
-  await Promise.all([add(db, 'a'), add(db, 'b')]);
+  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, { meter });
+  await Promise.all([insertNote(db, 'a'), insertNote(db, 'b')]);
   const bothLocked = Promise.withResolvers<void>();
   let locked = 0;
   const lockInOrder = (...texts: string[]) =>
@@ -238,7 +249,9 @@ it('a deadlock is retried', async () => {
 });
 
 it('the statement timeout ends a slow query, but not a migration', async () => {
-  const db = await openNotes((await removeAfterTest(newPostgres())).place, { statementTimeoutMs: 500 });
+  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, {
+    statementTimeoutMs: 500,
+  });
   const slow = sql`SELECT pg_sleep(0.7)`;
   await expect(slow.execute(db)).rejects.toMatchObject({
     code: 'unavailable',
@@ -253,9 +266,12 @@ it.each([
 ])('the engine works behind PgBouncer %s', async (_, settings) => {
   const { url } = (await removeAfterTest(newPostgres())).place;
   const { place } = await removeAfterTest(startPgBouncer(url, settings));
-  const [first, second] = await Promise.all([openNotes(place), openNotes(place)]);
+  const [first, second] = await Promise.all([openNotesDatabase(place), openNotesDatabase(place)]);
   await Promise.all(
-    [...'abcdefgh'].flatMap((text) => [add(first, text), second.exclusively((tx) => add(tx, `${text}2`))]),
+    [...'abcdefgh'].flatMap((text) => [
+      insertNote(first, text),
+      second.exclusively((tx) => insertNote(tx, `${text}2`)),
+    ]),
   );
   expect(await noteTextsOf(first)).toHaveLength(16);
   expect(first.status()).toMatchObject({ isReady: true, servers: [{ role: 'primary' }] });

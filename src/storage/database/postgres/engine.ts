@@ -1,7 +1,7 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import { describeError, ignore } from '../../../foundation/std/index.ts';
 import type {
-  BeginOptions,
+  BeginTransactionOptions,
   DatabaseEngine,
   DatabaseServerState,
   SqlStatement,
@@ -10,27 +10,31 @@ import type {
 } from '../engine.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import type { ConnectionsLease } from '../process-connections.ts';
-import { replacedAttemptError } from '../replaced-attempt.ts';
+import type { SharedConnectionsLease } from '../process-connections.ts';
+import { supersededAttemptError } from '../replaced-attempt.ts';
 import type { PermitHolder } from '../semaphore.ts';
-import { sqlOutlineOf } from '../sql-text.ts';
+import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
-import { classifyPostgresError, endsSession } from './errors.ts';
+import { classifyPostgresError, isFatalSessionError } from './errors.ts';
 import type { ReadReplicaSelector } from './replicas.ts';
 import { ReservedConnection } from './reservation.ts';
-import { usesWritingRoutine, type WritingRoutine, writingRoutines } from './routines.ts';
-import { noScope, type ServiceScope } from './scope.ts';
-import type { Server } from './server.ts';
-import type { PostgresSignals } from './signals.ts';
+import {
+  type SideEffectingSqlRoutine,
+  usesSideEffectingRoutine,
+  writingRoutinesQuery,
+} from './routines.ts';
+import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts';
+import type { PostgresServerHandle } from './server.ts';
+import type { PostgresWakeSignals } from './signals.ts';
 import { beginPostgresTransaction } from './transaction.ts';
 
 /** The connections to the hosts of one URL. Several services may share them. */
 export interface PostgresConnections {
   readonly cluster: PostgresHostGroup;
   readonly replicas: ReadReplicaSelector;
-  readonly signals: PostgresSignals;
-  /** The `ServiceScope` of each engine that uses these connections. */
+  readonly signals: PostgresWakeSignals;
+  /** The `ServiceSessionSettings` of each engine that uses these connections. */
   readonly holders: Set<PermitHolder>;
   close(): Promise<void>;
 }
@@ -39,15 +43,19 @@ export interface PostgresConnections {
 export class PostgresEngine implements DatabaseEngine {
   readonly system = 'postgresql';
   readonly schema: string | undefined;
-  readonly signals: PostgresSignals;
-  readonly #lease: ConnectionsLease<PostgresConnections>;
+  readonly signals: PostgresWakeSignals;
+  readonly #lease: SharedConnectionsLease<PostgresConnections>;
   readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #replicas: ReadReplicaSelector;
-  readonly #scope: ServiceScope;
-  #writingRoutines: readonly WritingRoutine[] = [];
+  readonly #scope: ServiceSessionSettings;
+  #writingRoutines: readonly SideEffectingSqlRoutine[] = [];
 
-  constructor(lease: ConnectionsLease<PostgresConnections>, clock: Clock, scope = noScope) {
+  constructor(
+    lease: SharedConnectionsLease<PostgresConnections>,
+    clock: Clock,
+    scope = defaultSessionSettings,
+  ) {
     const { cluster, replicas, signals, holders } = lease.value;
     this.schema = cluster.servers[0]?.settings.schema;
     this.signals = signals;
@@ -57,7 +65,7 @@ export class PostgresEngine implements DatabaseEngine {
     this.#replicas = replicas;
     this.#scope = scope;
 
-    if (scope !== noScope) holders.add(scope);
+    if (scope !== defaultSessionSettings) holders.add(scope);
   }
 
   async read(
@@ -65,7 +73,7 @@ export class PostgresEngine implements DatabaseEngine {
     stalenessMsMax?: number,
     reserved?: ReservedConnection,
   ): Promise<StatementResult> {
-    const replaced = replacedAttemptError();
+    const replaced = supersededAttemptError();
     if (replaced !== undefined && (await this.#mayWrite(statement))) throw replaced;
 
     const replica = stalenessMsMax === undefined ? undefined : await this.#replicas.choose(stalenessMsMax);
@@ -86,7 +94,7 @@ export class PostgresEngine implements DatabaseEngine {
     } catch (error) {
       const failure = classifyPostgresError(error);
       const isLost = failure === 'connection';
-      connection.release(isLost || endsSession(error));
+      connection.release(isLost || isFatalSessionError(error));
 
       // On a replica, a conflict comes from WAL replay and would cancel a retry too, so the replica is
       // skipped.
@@ -99,16 +107,16 @@ export class PostgresEngine implements DatabaseEngine {
   }
 
   async schemaChanged(): Promise<void> {
-    this.#writingRoutines = (await this.read(writingRoutines)).rows as WritingRoutine[];
+    this.#writingRoutines = (await this.read(writingRoutinesQuery)).rows as SideEffectingSqlRoutine[];
   }
 
   async #mayWrite(statement: SqlStatement): Promise<boolean> {
-    if (statement === writingRoutines || statement.bookkeeping !== undefined) return false;
+    if (statement === writingRoutinesQuery || statement.bookkeeping !== undefined) return false;
 
     // Another program may have added a function, so the list is read again. While the server is down, the
     // previous list is used.
     await this.schemaChanged().catch(ignore);
-    return usesWritingRoutine(statement.sql, this.#writingRoutines);
+    return usesSideEffectingRoutine(statement.sql, this.#writingRoutines);
   }
 
   async run(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult> {
@@ -119,7 +127,7 @@ export class PostgresEngine implements DatabaseEngine {
     return server.withMigrationConnection((connection) => {
       // A concurrent index build gets no lock timeout, because it has to wait for older transactions and
       // blocks no query meanwhile.
-      if (!/ concurrently\b/.test(sqlOutlineOf(statement.sql))) {
+      if (!/ concurrently\b/.test(stripSqlLiteralsAndComments(statement.sql))) {
         // If the connection fails, the statement reports it.
         connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(() => {});
       }
@@ -132,7 +140,7 @@ export class PostgresEngine implements DatabaseEngine {
    * whole session. Behind a connection pooler that is impossible.
    */
   async #runOn(
-    server: Server,
+    server: PostgresServerHandle,
     connection: PostgresConnection,
     statement: SqlStatement,
     scope = this.#scope,
@@ -148,7 +156,7 @@ export class PostgresEngine implements DatabaseEngine {
       return result;
     } catch (error) {
       const failure = classifyPostgresError(error);
-      const isBroken = failure === 'connection' || failure === 'read-only' || endsSession(error);
+      const isBroken = failure === 'connection' || failure === 'read-only' || isFatalSessionError(error);
       connection.release(isBroken || changesSession);
 
       if (failure === 'connection') throw new OutcomeUnknownError(error);
@@ -157,7 +165,7 @@ export class PostgresEngine implements DatabaseEngine {
     }
   }
 
-  begin(options: BeginOptions): Promise<TransactionSession> {
+  begin(options: BeginTransactionOptions): Promise<TransactionSession> {
     return beginPostgresTransaction(
       { cluster: this.#cluster, clock: this.#clock, scope: this.#scope },
       options,

@@ -6,9 +6,9 @@
  * - `refused`: the server is out of time or resources, and an immediate retry would make that worse.
  * - `statement`: the statement itself is at fault.
  */
-export type FailureKind = 'conflict' | 'read-only' | 'connection' | 'refused' | 'statement';
+export type PostgresFailureKind = 'conflict' | 'read-only' | 'connection' | 'refused' | 'statement';
 
-export function classifyPostgresError(error: unknown): FailureKind {
+export function classifyPostgresError(error: unknown): PostgresFailureKind {
   if (!(error instanceof Error)) return 'statement';
   // A five-letter code does not prove that the error has a SQLSTATE: EPIPE has five letters too.
   if (!('severity' in error && 'code' in error)) return isNetworkError(error) ? 'connection' : 'statement';
@@ -22,7 +22,7 @@ export function classifyPostgresError(error: unknown): FailureKind {
 }
 
 /** Whether the server closes the connection after this error, as it does at `transaction_timeout`. */
-export const endsSession = (error: unknown): boolean => Object(error).severity === 'FATAL';
+export const isFatalSessionError = (error: unknown): boolean => Object(error).severity === 'FATAL';
 
 const outdated = new WeakSet<Error>();
 

@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { isOutcomeUnknown, sql } from '../index.ts';
-import { add, noteTextsOf, openNotes, removeAfterTest } from '../testing/open.ts';
+import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest } from '../testing/open.ts';
 import { FaultyProxy, PostgresCluster } from '../testing/postgres/index.ts';
 
 it('writes follow a promoted replica: none is lost or doubled, and reads return to replicas', async () => {
   const cluster = await removeAfterTest(PostgresCluster.start({ replicas: 2 }));
   await cluster.primary.ask('CREATE USER app IN ROLE pg_read_all_stats; GRANT ALL ON SCHEMA public TO app');
-  const db = await openNotes({ url: cluster.place.url.replace('postgres@', 'app@') });
+  const db = await openNotesDatabase({ url: cluster.place.url.replace('postgres@', 'app@') });
   // Drop the unique constraint, which would hide a duplicated write.
   await sql`ALTER TABLE notes DROP CONSTRAINT notes_text_key`.execute(db);
   const outcomes = new Map<string, 'stored' | 'refused' | 'unknown'>();
@@ -20,7 +20,7 @@ it('writes follow a promoted replica: none is lost or doubled, and reads return 
         expect(error).toMatchObject({ code: 'unavailable' });
         return 'refused' as const;
       };
-      outcomes.set(text, await add(db, text).then(() => 'stored' as const, onError));
+      outcomes.set(text, await insertNote(db, text).then(() => 'stored' as const, onError));
     }
   });
   const storesMore = () => expect.poll(() => stored().length).toBeGreaterThan(stored().length + 50);
@@ -55,9 +55,9 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
   onTestFinished(() => proxy.close());
   await primary.ask('CREATE USER app; GRANT ALL ON SCHEMA public TO app');
   const url = cluster.place.url.replace(primary.name, proxy.name).replace('postgres@', 'app@');
-  const db = await openNotes({ url });
+  const db = await openNotesDatabase({ url });
   // Without a crash, even an unprivileged user can determine the outcome of the commit.
-  await Promise.all([proxy.loseNextCommit('response'), add(db, 'resolved')]);
+  await Promise.all([proxy.loseNextCommit('response'), insertNote(db, 'resolved')]);
   const crashBackend = async () => {
     const select = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'";
     const [row] = await primary.ask(select);
@@ -66,7 +66,7 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
     await expect.poll(() => primary.ask(restarted)).toHaveLength(1);
   };
   const crashed = proxy.loseNextCommit('response', crashBackend);
-  await expect(add(db, 'a')).rejects.toSatisfy(isOutcomeUnknown);
+  await expect(insertNote(db, 'a')).rejects.toSatisfy(isOutcomeUnknown);
   await crashed;
 
   // The old primary goes silent, without closing a connection.
@@ -75,8 +75,8 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
     await primary.kill();
     await cluster.promote();
   });
-  await expect(add(db, 'b')).rejects.toSatisfy(isOutcomeUnknown);
+  await expect(insertNote(db, 'b')).rejects.toSatisfy(isOutcomeUnknown);
   await promoted;
-  await add(db, 'c');
+  await insertNote(db, 'c');
   expect(await noteTextsOf(db)).toEqual(['resolved', 'a', 'b', 'c']);
 }, 40_000);

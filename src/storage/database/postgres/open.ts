@@ -1,16 +1,16 @@
 import type { DatabaseEngine } from '../engine.ts';
 import { limits } from '../limits.ts';
-import type { ConnectionsLease, ProcessConnections } from '../process-connections.ts';
+import type { ProcessConnections, SharedConnectionsLease } from '../process-connections.ts';
 import type { PermitHolder } from '../semaphore.ts';
 import type { WarnOnce } from '../warnings.ts';
 import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
 import { type PostgresConnections, PostgresEngine } from './engine.ts';
 import { type ServiceTableOwner, wasSchemaIgnored } from './ignored-schema.ts';
 import { ReadReplicaSelector } from './replicas.ts';
-import { ServiceScope } from './scope.ts';
-import type { Server } from './server.ts';
+import { ServiceSessionSettings } from './scope.ts';
+import type { PostgresServerHandle } from './server.ts';
 import { createServiceSchema, findServiceSchema } from './service-schema.ts';
-import { PostgresSignals } from './signals.ts';
+import { PostgresWakeSignals } from './signals.ts';
 import { schemaFromUrl } from './url.ts';
 
 export interface PostgresOptions extends PostgresHostGroupOptions, ServiceTableOwner {
@@ -54,7 +54,7 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
   try {
     const schema = await schemaOf(url, new PostgresEngine(lease, clock), options, warn);
     const hasOwnTimeout = connections !== undefined && statementTimeoutMs !== limits.statementTimeoutMs;
-    const scope = new ServiceScope({
+    const scope = new ServiceSessionSettings({
       schema,
       statementTimeoutMs: hasOwnTimeout ? statementTimeoutMs : undefined,
       // A service's `poolSize` can lower its share of the shared pool. Only the URL can raise the pool's
@@ -72,7 +72,7 @@ async function leaseConnections(
   url: string,
   options: PostgresOptions,
   warn: WarnOnce,
-): Promise<ConnectionsLease<PostgresConnections>> {
+): Promise<SharedConnectionsLease<PostgresConnections>> {
   if (options.connections === undefined) {
     const value = await connect(url, options, warn);
     return { value, release: () => value.close() };
@@ -119,7 +119,7 @@ async function connect(
     throw error;
   }
 
-  const signals = new PostgresSignals(cluster, options.clock);
+  const signals = new PostgresWakeSignals(cluster, options.clock);
   const close = (): Promise<void> => {
     signals.close();
     return cluster.close();
@@ -131,7 +131,7 @@ async function connect(
  * Warns if the URL's schema is used behind a pooler. The schema is a session setting, and the client cannot
  * tell whether the pooler runs in transaction mode.
  */
-async function checkSchemaSetting(server: Server, warn: WarnOnce): Promise<void> {
+async function checkSchemaSetting(server: PostgresServerHandle, warn: WarnOnce): Promise<void> {
   if (server.settings.schema === undefined) return;
 
   const connection = await server.acquire();

@@ -6,8 +6,13 @@ import { type PermitHolder, Semaphore } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import { parserForTypeOid } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
-import { noScope, type ServiceScope } from './scope.ts';
-import { demandsTls, explainTlsError, lacksTls, type UrlSettings } from './url.ts';
+import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts';
+import {
+  explainTlsError,
+  isTlsRequiredError,
+  isTlsUnsupportedError,
+  type PostgresUrlSettings,
+} from './url.ts';
 
 export interface PoolOptions {
   readonly clock: Clock;
@@ -26,18 +31,18 @@ export interface AcquireOptions {
   /** The default is until the request's deadline. */
   readonly waitMs?: number | undefined;
   /** The service that the connection is for. */
-  readonly scope?: ServiceScope | undefined;
+  readonly scope?: ServiceSessionSettings | undefined;
 }
 
 /** Connections to one server. Callers queue here, because the queue of `pg` has no priorities. */
 export class ConnectionPool {
   readonly #pool: pg.Pool;
-  readonly #url: UrlSettings;
+  readonly #url: PostgresUrlSettings;
   readonly #clock: Clock;
   readonly #permits: Semaphore;
   readonly #connections = new Map<pg.ClientBase, PostgresConnection>();
 
-  constructor(url: UrlSettings, options: PoolOptions) {
+  constructor(url: PostgresUrlSettings, options: PoolOptions) {
     const { clock, statementTimeoutMs, poolSize, holders } = options;
     const reserve = options.leaseConnectionsMax ?? limits.leaseConnectionsMax;
     this.#url = url;
@@ -70,12 +75,16 @@ export class ConnectionPool {
     this.#pool.on('error', () => {});
   }
 
-  async acquire({ isUrgent, waitMs, scope = noScope }: AcquireOptions = {}): Promise<PostgresConnection> {
+  async acquire({
+    isUrgent,
+    waitMs,
+    scope = defaultSessionSettings,
+  }: AcquireOptions = {}): Promise<PostgresConnection> {
     const clock = this.#clock;
     const endMs = waitMs === undefined ? retryDeadlineMs(clock, limits.retryMsMax) : clock.nowMs() + waitMs;
     // An urgent statement is short and waits for no other service, so it does not count towards its service's
     // share.
-    const holder = isUrgent || scope === noScope ? undefined : scope;
+    const holder = isUrgent || scope === defaultSessionSettings ? undefined : scope;
     if (!(await this.#permits.acquire(endMs, isUrgent, holder))) {
       throw new Error('No pooled connection became free. Inside a transaction, query through its tx.');
     }
@@ -116,8 +125,9 @@ export class ConnectionPool {
       const { isTlsOpen, plaintextString } = this.#url;
       // Switch to TLS if the server demands it, as libpq does for a URL without `sslmode`. Heroku and RDS
       // hand out such URLs.
-      if (isTlsOpen && demandsTls(error)) this.#pool.options.ssl = { rejectUnauthorized: false };
-      else if (plaintextString && lacksTls(error)) this.#pool.options.connectionString = plaintextString;
+      if (isTlsOpen && isTlsRequiredError(error)) this.#pool.options.ssl = { rejectUnauthorized: false };
+      else if (plaintextString && isTlsUnsupportedError(error))
+        this.#pool.options.connectionString = plaintextString;
       else throw explainTlsError(error);
       return this.#pool.connect();
     }

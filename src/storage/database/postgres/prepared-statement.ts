@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { mapSql, usesPlatformTables } from '../sql-text.ts';
+import { mapSqlSegments, usesPlatformTables } from '../sql-text.ts';
 import type { RowConverter } from './columns.ts';
 
 const { BOOL, INT2, INT4, INT8, TEXT, VARCHAR, UUID } = pg.types.builtins;
@@ -33,7 +33,7 @@ export class PreparedStatement {
     this.name = name;
     this.text = text;
     this.#isOwn = usesPlatformTables(text);
-    mapSql(text, String, (quoted) => {
+    mapSqlSegments(text, String, (quoted) => {
       this.#hasTimeLiteral ||= /^[eE]?['$].*(\d|now|today|tomorrow|yesterday)/is.test(quoted);
       return quoted;
     });

@@ -1,14 +1,21 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openDatabase, sql } from '../index.ts';
 import { limits } from '../limits.ts';
-import { add, host, noteTextsOf, openNotes, removeAfterTest, selectRows } from '../testing/open.ts';
+import {
+  databaseTestHost,
+  insertNote,
+  noteTextsOf,
+  openNotesDatabase,
+  removeAfterTest,
+  selectRows,
+} from '../testing/open.ts';
 import { newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
 
 /** A database with one connection, and another instance that changes its schema. */
 async function instances(options = {}) {
   const { place } = await removeAfterTest(newPostgres());
-  const db = await openNotes(place, { poolSize: 1, host: stoppedHost(), ...options });
-  const other = await openNotes(place);
+  const db = await openNotesDatabase(place, { poolSize: 1, host: stoppedHost(), ...options });
+  const other = await openNotesDatabase(place);
   return { place, db, change: (text) => selectRows(other, text) };
 }
 
@@ -16,10 +23,10 @@ async function instances(options = {}) {
 function stoppedHost(time = { ms: 0 }) {
   const clock = {
     nowMs: () => time.ms,
-    wallMs: () => host.clock.wallMs(),
-    setTimer: (delayMs, fire) => host.clock.setTimer(delayMs, fire),
+    wallMs: () => databaseTestHost.clock.wallMs(),
+    setTimer: (delayMs, fire) => databaseTestHost.clock.setTimer(delayMs, fire),
   };
-  return { ...host, clock };
+  return { ...databaseTestHost, clock };
 }
 
 const preparedIn = async (db) =>
@@ -74,7 +81,7 @@ it.each(Object.keys(ways))('a statement %s follows the migrations of another ins
     const { db, change } = await instances();
     const read = () =>
       ways[way](db, (on) => on.selectFrom('notes').selectAll().where('count', '=', 0).execute());
-    await add(db, 'a');
+    await insertNote(db, 'a');
     expect([await read(), await read()]).toEqual(Array(2).fill([{ id: 1, text: 'a', count: 0 }]));
     await change(`ALTER TABLE notes ${migration}`);
     expect(await read()).toEqual([expected]);
@@ -146,7 +153,7 @@ it('a transaction sees the code of an error that its input causes', async () => 
 
 it('a read that blocks does not hold up other executions of its statement', async () => {
   const { place, db } = await instances({ poolSize: 4 });
-  const locker = await openNotes(place);
+  const locker = await openNotesDatabase(place);
   const read = (lock) => sql`SELECT pg_advisory_xact_lock(${lock}::int), ${lock}::int AS lock`.execute(db);
   await read(0);
   const { blocked } = await locker.transaction().execute(async (tx) => {
@@ -163,8 +170,8 @@ it('a read that blocks does not hold up other executions of its statement', asyn
 it('a prepared statement reports its own errors', async () => {
   const { db, change } = await instances();
   const find = (on, name) => sql`SELECT ${name}::text::regclass::text AS name`.execute(on);
-  await add(db, 'a');
-  await expect(add(db, 'a')).rejects.toMatchObject({ code: '23505' });
+  await insertNote(db, 'a');
+  await expect(insertNote(db, 'a')).rejects.toMatchObject({ code: '23505' });
   const both = db.transaction().execute((tx) => find(tx, 'notes').then(() => find(tx, 'missing')));
   await expect(both).rejects.toMatchObject({ code: '42P01' });
   await noteTextsOf(db);
@@ -182,7 +189,7 @@ it.each(['pgbouncer=true', 'statement_cache_size=0'])(
   '%s turns prepared statements off',
   async (parameter) => {
     const { place } = await removeAfterTest(newPostgres());
-    const db = await openNotes({ url: `${place.url}?${parameter}` }, { poolSize: 1 });
+    const db = await openNotesDatabase({ url: `${place.url}?${parameter}` }, { poolSize: 1 });
     await noteTextsOf(db);
     expect(await preparedIn(db)).toEqual([]);
   },
@@ -193,15 +200,17 @@ it('behind PgBouncer no statement is prepared, and no signal is expected', async
   const pooler = await removeAfterTest(
     startPgBouncer(place.url, ['pool_mode = transaction', 'default_pool_size = 1']),
   );
-  const db = await openNotes(pooler.place);
+  const db = await openNotesDatabase(pooler.place);
   db.signals.listen('topic', () => {});
-  await Promise.all(Array.from({ length: 20 }, (_, n) => add(db, `${n}`).then(() => noteTextsOf(db))));
+  await Promise.all(
+    Array.from({ length: 20 }, (_, n) => insertNote(db, `${n}`).then(() => noteTextsOf(db))),
+  );
   expect([await preparedIn(db), db.signals.isListening()]).toEqual([[], false]);
 });
 
 it('a signal reaches the other instances, also after their connections were closed', async () => {
-  const { place, db, change } = await instances({ host });
-  const listener = await openDatabase(place, { host });
+  const { place, db, change } = await instances({ host: databaseTestHost });
+  const listener = await openDatabase(place, { host: databaseTestHost });
   onTestFinished(() => listener.destroy());
   const received = [];
   db.signals.listen('topic', () => received.push('sender'));

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { SqlStatement, StatementResult } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
 import { classifyStatement } from '../operation.ts';
-import { sqlOutlineOf } from '../sql-text.ts';
+import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 
 type Send = (statement: SqlStatement) => Promise<StatementResult>;
 
@@ -27,7 +27,7 @@ const findMarker: SqlStatement = {
  * has read nothing yet, so it cannot tell. If that puts the platform's statements inside a savepoint of the
  * handler, they are repeated once more after a rollback to it.
  */
-export class TransactionPrologue {
+export class TransactionSetupStatements {
   readonly #ofHandler: SqlStatement[] = [];
   readonly #ofPlatform: { readonly statement: SqlStatement; readonly result: StatementResult }[] = [];
   readonly #isExclusive: boolean;
@@ -53,7 +53,7 @@ export class TransactionPrologue {
     const hasRead = this.#ofPlatform.some(
       ({ statement }) => classifyStatement(statement.sql).kind === 'read',
     );
-    const outline = sqlOutlineOf(sql);
+    const outline = stripSqlLiteralsAndComments(sql);
     return (
       outline.startsWith('lock ') || (changesIsolation.test(outline) && !hasRead && !this.#hasSavepoint)
     );
@@ -72,7 +72,7 @@ export class TransactionPrologue {
       // The exclusive lock must not move into a savepoint, whose rollback would release it.
       this.#hasSavepoint = true;
       this.#ofHandler.push(statement);
-    } else if (kind === 'other' && withoutSnapshot.test(sqlOutlineOf(sql))) {
+    } else if (kind === 'other' && withoutSnapshot.test(stripSqlLiteralsAndComments(sql))) {
       this.#ofHandler.push(statement);
     } else {
       this.#isOver = true;

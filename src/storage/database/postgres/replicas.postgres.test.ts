@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Meter } from '../../../foundation/telemetry/index.ts';
 import { type Database, sql } from '../index.ts';
-import { add, openNotes, type Tables } from '../testing/open.ts';
+import { insertNote, type NotesTables, openNotesDatabase } from '../testing/open.ts';
 import { FaultyProxy, PostgresCluster, type PostgresServer } from '../testing/postgres/index.ts';
-import { Server } from './server.ts';
+import { PostgresServerHandle } from './server.ts';
 
 let cluster: PostgresCluster;
 let one: PostgresServer;
@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.remove());
 
-type Notes = Database<Tables>;
+type Notes = Database<NotesTables>;
 
 async function increment(db: Notes, text: string): Promise<number> {
   const update = db.updateTable('notes').set({ count: sql`count + 1` }).where('text', '=', text);
@@ -35,7 +35,7 @@ const read = (db: Notes, text: string, stalenessMsMax = 0) =>
 async function readAfterWrite(writer: Notes, reader: Notes, prefix: string): Promise<Set<number>> {
   const ports = new Set<number>();
   const client = async (text: string) => {
-    await add(writer, text);
+    await insertNote(writer, text);
     for (let round = 0; round < 25; round++) {
       const written = await increment(writer, text);
       const { count, port } = await read(round % 2 === 0 ? reader : writer, text);
@@ -52,7 +52,10 @@ const stateOf = (db: Notes, { name }: { name: string }) =>
 
 it('a read never returns an older value while replay is paused on one replica, then on both', async () => {
   const meter = new Meter();
-  const [writer, reader] = [await openNotes(cluster.place), await openNotes(cluster.place, { meter })];
+  const [writer, reader] = [
+    await openNotesDatabase(cluster.place),
+    await openNotesDatabase(cluster.place, { meter }),
+  ];
   onTestFinished(async () => void (await Promise.all([one.resumeReplay(), two.resumeReplay()])));
   await one.pauseReplay();
   const ports = await readAfterWrite(writer, reader, 'one');
@@ -67,7 +70,7 @@ it('a read never returns an older value while replay is paused on one replica, t
       expect.objectContaining({ value: expect.toSatisfy((value) => value > 0) }),
     );
   }
-  expect(stateOf(await openNotes(cluster.place), one)?.lagBytes).toBeGreaterThan(1_000);
+  expect(stateOf(await openNotesDatabase(cluster.place), one)?.lagBytes).toBeGreaterThan(1_000);
 
   await Promise.all([one.resumeReplay(), two.resumeReplay()]);
   for (const { port } of [one, two])
@@ -76,9 +79,9 @@ it('a read never returns an older value while replay is paused on one replica, t
 });
 
 it('bounded staleness reads from a lagging replica, but only within its bound', async () => {
-  const writer = await openNotes(cluster.place);
-  await add(writer, 'stale');
-  const db = await openNotes(cluster.place);
+  const writer = await openNotesDatabase(cluster.place);
+  await insertNote(writer, 'stale');
+  const db = await openNotesDatabase(cluster.place);
   const lsn = (await cluster.primary.ask('SELECT pg_current_wal_lsn() AS lsn'))[0]?.lsn;
   for (const replica of [one, two]) {
     await replica.until(`pg_last_wal_replay_lsn() >= '${lsn}'`);
@@ -92,9 +95,9 @@ it('bounded staleness reads from a lagging replica, but only within its bound', 
 });
 
 it('waiting reads share one request to the primary, and reads that may be stale need none', async () => {
-  await add(await openNotes(cluster.place), 'shared');
-  const db = await openNotes(cluster.place);
-  const requests = vi.spyOn(Server.prototype, 'position');
+  await insertNote(await openNotesDatabase(cluster.place), 'shared');
+  const db = await openNotesDatabase(cluster.place);
+  const requests = vi.spyOn(PostgresServerHandle.prototype, 'position');
   onTestFinished(() => requests.mockRestore());
   await read(db, 'shared', 60_000);
   expect(requests).not.toHaveBeenCalled();
@@ -105,8 +108,8 @@ it('waiting reads share one request to the primary, and reads that may be stale 
 it('no read fails when a replica hangs or dies', async () => {
   const proxy = await FaultyProxy.start(one.url);
   onTestFinished(() => proxy.close());
-  const db = await openNotes({ url: cluster.place.url.replace(one.name, proxy.name) });
-  await add(db, 'dead');
+  const db = await openNotesDatabase({ url: cluster.place.url.replace(one.name, proxy.name) });
+  await insertNote(db, 'dead');
   await expect.poll(() => read(db, 'dead')).toEqual({ count: 0, port: one.port });
   proxy.freeze();
   await Promise.all(Array.from({ length: 10 }, () => read(db, 'dead')));

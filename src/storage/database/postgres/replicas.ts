@@ -3,10 +3,10 @@ import { limits } from '../limits.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { WalPosition } from './core/positions.ts';
-import type { Server } from './server.ts';
+import type { PostgresServerHandle } from './server.ts';
 
 export interface ReplicaConnection {
-  readonly server: Server;
+  readonly server: PostgresServerHandle;
   readonly connection: PostgresConnection;
 }
 
@@ -23,7 +23,7 @@ const replayedSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_repla
 export class ReadReplicaSelector {
   readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
-  readonly #skipped = new Map<Server, Skipped>();
+  readonly #skipped = new Map<PostgresServerHandle, Skipped>();
   #turn = 0;
   #inFlight: Promise<unknown> = Promise.resolve();
   /** A request for the position that has not been sent yet. */
@@ -46,14 +46,14 @@ export class ReadReplicaSelector {
     const endMs = this.#clock.nowMs() + limits.replicaWaitMs;
     const first = this.#turn++;
     for (let index = 0; index < usable.length; index++) {
-      const server = usable[(first + index) % usable.length] as Server;
+      const server = usable[(first + index) % usable.length] as PostgresServerHandle;
       const connection = await this.#reach(server, position, endMs);
       if (connection !== undefined) return { server, connection };
     }
     return undefined;
   }
 
-  skip(server: Server, reason: Skipped['reason']): void {
+  skip(server: PostgresServerHandle, reason: Skipped['reason']): void {
     this.#skipped.set(server, { reason, retryAtMs: this.#clock.nowMs() + limits.probeMs });
   }
 
@@ -72,7 +72,7 @@ export class ReadReplicaSelector {
     return next;
   }
 
-  #isUsable(server: Server, position: WalPosition): boolean {
+  #isUsable(server: PostgresServerHandle, position: WalPosition): boolean {
     const replayed = server.health?.position;
     if (replayed?.timeline !== position.timeline) return false;
     const skipped = this.#skipped.get(server);
@@ -94,7 +94,7 @@ export class ReadReplicaSelector {
 
   /** Returns a connection on which `position` is visible, or skips the replica. */
   async #reach(
-    server: Server,
+    server: PostgresServerHandle,
     { lsn }: WalPosition,
     endMs: number,
   ): Promise<PostgresConnection | undefined> {

@@ -5,16 +5,16 @@ import { retryDeadlineMs } from '../retry.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { AcquireOptions } from './pool.ts';
-import type { ServiceScope } from './scope.ts';
-import type { Server } from './server.ts';
+import type { ServiceSessionSettings } from './scope.ts';
+import type { PostgresServerHandle } from './server.ts';
 
 /**
  * One connection that is reserved for a caller's statements and transactions, which run in turn, until the
  * caller closes it.
  */
 export class ReservedConnection {
-  readonly server: Server;
-  readonly scope: ServiceScope;
+  readonly server: PostgresServerHandle;
+  readonly scope: ServiceSessionSettings;
   readonly #connection: PostgresConnection;
   readonly #clock: Clock;
   readonly #turn: Semaphore;
@@ -24,7 +24,11 @@ export class ReservedConnection {
    */
   #endedBy: Error | undefined;
 
-  static async open(server: Server, scope: ServiceScope, clock: Clock): Promise<ReservedConnection> {
+  static async open(
+    server: PostgresServerHandle,
+    scope: ServiceSessionSettings,
+    clock: Clock,
+  ): Promise<ReservedConnection> {
     const connection = await server.acquire({ scope });
     if (scope.settings.size === 0 || connection.isProxied)
       return new ReservedConnection(server, connection, clock);
@@ -39,7 +43,7 @@ export class ReservedConnection {
     return new ReservedConnection(server, connection, clock);
   }
 
-  private constructor(server: Server, connection: PostgresConnection, clock: Clock) {
+  private constructor(server: PostgresServerHandle, connection: PostgresConnection, clock: Clock) {
     this.scope = connection.scope;
     this.server = server;
     this.#connection = connection;

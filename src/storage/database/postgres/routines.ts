@@ -1,8 +1,8 @@
 import type { SqlStatement } from '../engine.ts';
-import { sqlOutlineOf } from '../sql-text.ts';
+import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 
 /** Only a volatile function may write. Of PostgreSQL's own, few have an effect that must not be repeated. */
-export const writingRoutines: SqlStatement = {
+export const writingRoutinesQuery: SqlStatement = {
   sql: `WITH RECURSIVE writers (catalog, id, name) AS (
       SELECT 'pg_proc'::regclass, oid, proname FROM pg_proc
         WHERE provolatile = 'v' AND prorettype <> 'trigger'::regtype
@@ -16,14 +16,17 @@ export const writingRoutines: SqlStatement = {
 };
 
 /** A function that may write, or a view that uses one. */
-export interface WritingRoutine {
+export interface SideEffectingSqlRoutine {
   readonly name: string;
   readonly isFunction: boolean;
 }
 
 /** Whether a query uses one of the routines, and so may have an effect. */
-export function usesWritingRoutine(sql: string, routines: readonly WritingRoutine[]): boolean {
-  const outline = sqlOutlineOf(sql).replaceAll(/[$\P{ASCII}]/gu, '_');
+export function usesSideEffectingRoutine(
+  sql: string,
+  routines: readonly SideEffectingSqlRoutine[],
+): boolean {
+  const outline = stripSqlLiteralsAndComments(sql).replaceAll(/[$\P{ASCII}]/gu, '_');
   const words = new Set(outline.match(/\w+/g));
   const calls = new Set(outline.match(/\b\w+(?= ?\()/g));
 

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 import type { PermitHolder } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
-export interface ScopeOptions {
+export interface ServiceSessionSettingsOptions {
   /** The service's own schema, and the `search_path` that a session begins with. */
   readonly schema?: { readonly name: string; readonly defaultPath: string } | undefined;
   /** The service's `statement_timeout`, if it differs from that of the connections. */
@@ -19,7 +19,7 @@ export interface ScopeOptions {
  * are applied again in each transaction, so they also work behind a pooler that switches sessions between
  * transactions.
  */
-export class ServiceScope implements PermitHolder {
+export class ServiceSessionSettings implements PermitHolder {
   readonly permitsMax: number;
   readonly statementTimeoutMs: number | undefined;
   readonly settings: ReadonlyMap<string, string>;
@@ -33,9 +33,9 @@ export class ServiceScope implements PermitHolder {
   readonly lockOffset: bigint;
   /** Makes the next statements create their objects where all services find them. */
   readonly leaveSchemaSql: string | undefined;
-  readonly #options: ScopeOptions;
+  readonly #options: ServiceSessionSettingsOptions;
 
-  constructor(options: ScopeOptions = {}) {
+  constructor(options: ServiceSessionSettingsOptions = {}) {
     const { schema, statementTimeoutMs, permitsMax = Number.POSITIVE_INFINITY, isSetInSession } = options;
     const settings = new Map<string, string>();
     // The default `search_path` follows the service's schema, so that extensions and the tables of other
@@ -63,14 +63,14 @@ export class ServiceScope implements PermitHolder {
   }
 
   /** The same settings without the statement timeout, for a migration, which has a timeout of its own. */
-  get withoutTimeout(): ServiceScope {
-    return new ServiceScope({ schema: this.#options.schema });
+  get withoutTimeout(): ServiceSessionSettings {
+    return new ServiceSessionSettings({ schema: this.#options.schema });
   }
 
-  get setInSession(): ServiceScope {
-    return new ServiceScope({ ...this.#options, isSetInSession: true });
+  get setInSession(): ServiceSessionSettings {
+    return new ServiceSessionSettings({ ...this.#options, isSetInSession: true });
   }
 }
 
 /** The scope of a service that has its connections and their default schema to itself. */
-export const noScope: ServiceScope = new ServiceScope();
+export const defaultSessionSettings: ServiceSessionSettings = new ServiceSessionSettings();

@@ -8,7 +8,7 @@ import type { WalPosition } from './core/positions.ts';
 import { classifyPostgresError, isStatementOutdated } from './errors.ts';
 import { type AcquireOptions, ConnectionPool, type PoolOptions } from './pool.ts';
 import type { QueryOptions } from './query.ts';
-import { parseUrlSettings, type UrlSettings } from './url.ts';
+import { type PostgresUrlSettings, parsePostgresUrlSettings } from './url.ts';
 
 /** The result of a health check. */
 export interface ServerHealth {
@@ -59,9 +59,9 @@ interface HealthRow extends Pick<ServerHealth, 'mode' | 'epoch'> {
 }
 
 /** One host of `DATABASE_URL`. */
-export class Server {
+export class PostgresServerHandle {
   readonly name: string;
-  readonly settings: UrlSettings;
+  readonly settings: PostgresUrlSettings;
   /** Undefined while the server is down. */
   health: ServerHealth | undefined;
   /** Why the last health check failed. */
@@ -77,7 +77,7 @@ export class Server {
     this.name = name;
     this.#clock = options.clock;
     this.#options = options;
-    this.settings = parseUrlSettings(url, options.ignoresSchema);
+    this.settings = parsePostgresUrlSettings(url, options.ignoresSchema);
     const { poolSize = options.poolSize } = this.settings;
     this.#pool = new ConnectionPool(this.settings, { ...options, poolSize });
     this.#control = new ConnectionPool(this.settings, { ...options, poolSize: 1, holders: undefined });

@@ -6,9 +6,9 @@ import type { DatabaseEngine, TransactionSession } from '../engine.ts';
 import { historyTableSql } from '../migrations/history.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import { mayOwnServiceTables, type ServiceTableOwner } from './ignored-schema.ts';
-import type { ScopeOptions } from './scope.ts';
+import type { ServiceSessionSettingsOptions } from './scope.ts';
 
-type Schema = ScopeOptions['schema'];
+type Schema = ServiceSessionSettingsOptions['schema'];
 type Query = (sql: string, ...parameters: unknown[]) => Promise<readonly Record<string, unknown>[]>;
 
 const marker = 'holdfast_service_schema';

@@ -11,7 +11,7 @@ const channel = 'holdfast';
  * Signals by LISTEN and NOTIFY, on the connection of the primary's health checks. NOTIFY is never part of a
  * transaction that writes, because it holds a server-wide lock until the commit is flushed.
  */
-export class PostgresSignals implements InstanceWakeSignals {
+export class PostgresWakeSignals implements InstanceWakeSignals {
   readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #receivers = new Map<string, () => void>();

@@ -1,19 +1,24 @@
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { ignore } from '../../../foundation/std/index.ts';
-import type { BeginOptions, SqlStatement, StatementResult, TransactionSession } from '../engine.ts';
+import type {
+  BeginTransactionOptions,
+  SqlStatement,
+  StatementResult,
+  TransactionSession,
+} from '../engine.ts';
 import { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { classifyStatement } from '../operation.ts';
-import { sqlOutlineOf } from '../sql-text.ts';
+import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { classifyPostgresError } from './errors.ts';
 import { resolveLostCommit } from './lost-commit.ts';
-import { TransactionPrologue } from './prologue.ts';
+import { TransactionSetupStatements } from './prologue.ts';
 import type { QueryPreamble } from './query.ts';
 import type { ReservedConnection } from './reservation.ts';
-import type { ServiceScope } from './scope.ts';
-import type { Server } from './server.ts';
+import type { ServiceSessionSettings } from './scope.ts';
+import type { PostgresServerHandle } from './server.ts';
 import { handlerSettingsSql } from './settings.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
@@ -23,7 +28,7 @@ const migrationLock = 4_023_985_118n;
 
 export async function beginPostgresTransaction(
   given: Pick<Parts, 'cluster' | 'clock' | 'scope'>,
-  options: BeginOptions,
+  options: BeginTransactionOptions,
   reserved?: ReservedConnection,
 ): Promise<TransactionSession> {
   const { cluster, scope } = given;
@@ -38,27 +43,27 @@ export async function beginPostgresTransaction(
 
 const id = 'pg_current_xact_id() AS id';
 
-const startOverSql = (scope: ServiceScope): string =>
+const startOverSql = (scope: ServiceSessionSettings): string =>
   ['ROLLBACK AND CHAIN', ...scope.inTransaction].join('; ');
 
 // PostgreSQL takes the snapshot before a statement waits for the exclusive lock, so it would be stale.
 // Therefore one transaction waits, and hands the lock to a second as a session lock. Chaining the two makes a
 // pooler keep both on one connection.
-const handOverLockSql = (scope: ServiceScope): string =>
+const handOverLockSql = (scope: ServiceSessionSettings): string =>
   `SELECT pg_advisory_lock(${exclusiveLock + scope.lockOffset}); ${startOverSql(scope)}`;
-const takeOverLockSql = ({ lockOffset }: ServiceScope): string =>
+const takeOverLockSql = ({ lockOffset }: ServiceSessionSettings): string =>
   `SELECT pg_advisory_xact_lock(${exclusiveLock + lockOffset});
   SELECT pg_advisory_unlock(${exclusiveLock + lockOffset}), ${id}`;
 
 function beginCommands(
-  { isolationLevel = 'serializable', accessMode }: BeginOptions,
-  scope: ServiceScope,
+  { isolationLevel = 'serializable', accessMode }: BeginTransactionOptions,
+  scope: ServiceSessionSettings,
 ): string[] {
   const access = accessMode === 'read only' ? ' READ ONLY' : '';
   return [`BEGIN ISOLATION LEVEL ${isolationLevel}${access}`, ...scope.inTransaction];
 }
 
-function lockSql(kind: BeginOptions['kind'], scope: ServiceScope): string {
+function lockSql(kind: BeginTransactionOptions['kind'], scope: ServiceSessionSettings): string {
   if (kind === 'exclusive') {
     return [...beginCommands({}, scope), handOverLockSql(scope), takeOverLockSql(scope)].join('; ');
   }
@@ -85,8 +90,8 @@ const carrier: SqlStatement = { sql: 'SELECT', parameters: [], bookkeeping: 'ord
 interface Parts {
   readonly cluster: PostgresHostGroup;
   readonly clock: Clock;
-  readonly scope: ServiceScope;
-  readonly server: Server;
+  readonly scope: ServiceSessionSettings;
+  readonly server: PostgresServerHandle;
   readonly connection: PostgresConnection;
   /**
    * The value of `transactionEpochSql` from before the transaction began. It changes at a failover or a crash
@@ -97,11 +102,11 @@ interface Parts {
 
 class PostgresTransaction implements TransactionSession {
   readonly #parts: Parts;
-  readonly #options: BeginOptions;
+  readonly #options: BeginTransactionOptions;
   readonly #isWrite: boolean;
   readonly #timeoutMs: number | undefined;
   /** Undefined for a migration, which runs at READ COMMITTED and so has no snapshot to protect. */
-  readonly #prologue: TransactionPrologue | undefined;
+  readonly #prologue: TransactionSetupStatements | undefined;
   /** BEGIN is sent in the same round trip as the first statement. */
   #hasBegun = false;
   #inFlight: Promise<unknown> | undefined;
@@ -115,13 +120,13 @@ class PostgresTransaction implements TransactionSession {
   #hasHandlerStatements = false;
   #isBroken = false;
 
-  constructor(parts: Parts, options: BeginOptions) {
+  constructor(parts: Parts, options: BeginTransactionOptions) {
     const isMigration = options.kind?.startsWith('migration') === true;
     this.#parts = parts;
     this.#options = options;
     this.#isWrite = options.accessMode !== 'read only';
     this.#timeoutMs = isMigration ? limits.migrationMsMax : undefined;
-    this.#prologue = isMigration ? undefined : new TransactionPrologue(options.kind === 'exclusive');
+    this.#prologue = isMigration ? undefined : new TransactionSetupStatements(options.kind === 'exclusive');
   }
 
   async lock(sql: string): Promise<void> {
@@ -201,7 +206,10 @@ class PostgresTransaction implements TransactionSession {
   async #migrate(statement: SqlStatement): Promise<StatementResult> {
     const { connection, scope } = this.#parts;
     const { leaveSchemaSql, settings } = scope;
-    if (leaveSchemaSql === undefined || !sqlOutlineOf(statement.sql).startsWith('create extension ')) {
+    if (
+      leaveSchemaSql === undefined ||
+      !stripSqlLiteralsAndComments(statement.sql).startsWith('create extension ')
+    ) {
       return this.#send(statement);
     }
 
@@ -276,7 +284,10 @@ class PostgresTransaction implements TransactionSession {
     return commands;
   }
 
-  async #startOverWith(statement: SqlStatement, prologue: TransactionPrologue): Promise<StatementResult> {
+  async #startOverWith(
+    statement: SqlStatement,
+    prologue: TransactionSetupStatements,
+  ): Promise<StatementResult> {
     const { connection, scope } = this.#parts;
     const isExclusive = this.#options.kind === 'exclusive';
     const send = (repeated: SqlStatement): Promise<StatementResult> => this.#send(repeated);

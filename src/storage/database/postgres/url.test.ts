@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseUrlSettings } from './url.ts';
+import { parsePostgresUrlSettings } from './url.ts';
 
 const base = 'postgres://u:hidden@db.example:5432/shop';
 
@@ -24,11 +24,11 @@ it.each([
   ['target_session_attrs=standby', '', { ignored: ['target_session_attrs'] }],
 ])('the URL parameter ?%s is passed to the driver as ?%s', (query, passed, settings) => {
   const connectionString = passed === '' ? base : `${base}?${passed}`;
-  expect(parseUrlSettings(`${base}?${query}`)).toMatchObject({ connectionString, ...settings });
+  expect(parsePostgresUrlSettings(`${base}?${query}`)).toMatchObject({ connectionString, ...settings });
 });
 
 it('dbname replaces the database', () => {
-  expect(parseUrlSettings(`${base}?dbname=other`).connectionString).toMatch(/5432\/other$/);
+  expect(parsePostgresUrlSettings(`${base}?dbname=other`).connectionString).toMatch(/5432\/other$/);
 });
 
 it.each([
@@ -38,18 +38,20 @@ it.each([
   'gssencmode=require',
   'connection_limit=0',
 ])('the URL parameter ?%s is reported as unsupported', (query) => {
-  expect(parseUrlSettings(`${base}?${query}`)).toMatchObject({
+  expect(parsePostgresUrlSettings(`${base}?${query}`)).toMatchObject({
     ignored: [query.split('=')[0]],
     poolSize: undefined,
   });
 });
 
 it('an unknown sslmode verifies the certificate', () => {
-  expect(parseUrlSettings(`${base}?sslmode=on`).connectionString).toBe(`${base}?sslmode=verify-full`);
+  expect(parsePostgresUrlSettings(`${base}?sslmode=on`).connectionString).toBe(
+    `${base}?sslmode=verify-full`,
+  );
 });
 
 it('a schema with pgbouncer=true is refused by name, without the password', () => {
-  expect(() => parseUrlSettings(`${base}?schema=a&pgbouncer=true`)).toThrow(
+  expect(() => parsePostgresUrlSettings(`${base}?schema=a&pgbouncer=true`)).toThrow(
     /^In DATABASE_URL, schema (?!.*hidden)/,
   );
 });
@@ -63,5 +65,5 @@ it.each([
   ['db.example/a?sslmode=prefer', false],
   ['db.example/a?sslmode=prefer&uselibpqcompat=true', true],
 ])('postgres://%s may do without TLS: %s', (rest, expected) => {
-  expect(parseUrlSettings(`postgres://${rest}`).plaintextString !== undefined).toBe(expected);
+  expect(parsePostgresUrlSettings(`postgres://${rest}`).plaintextString !== undefined).toBe(expected);
 });

@@ -1,7 +1,7 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 
 /** The meaning of a URL for one host. */
-export interface UrlSettings {
+export interface PostgresUrlSettings {
   /** The URL with only the parameters that `pg` understands. */
   readonly connectionString: string;
   readonly schema: string | undefined;
@@ -42,7 +42,7 @@ const understood: Readonly<Record<string, RegExp>> = {
 };
 
 /** Interprets the parameters of libpq and Prisma. Throws `invalid_argument`, without showing the URL. */
-export function parseUrlSettings(text: string, ignoresSchema = false): UrlSettings {
+export function parsePostgresUrlSettings(text: string, ignoresSchema = false): PostgresUrlSettings {
   const url = new URL(text);
   const given = new Map([...url.searchParams].filter(([, value]) => value !== ''));
   const isUnderstood = (name: string): boolean =>
@@ -106,18 +106,19 @@ const invalid = (text: string): HoldfastError =>
   new HoldfastError('invalid_argument', `In DATABASE_URL, ${text}.`);
 
 /** Whether the server refused a connection because it was not encrypted. */
-export const demandsTls = (error: unknown): boolean =>
+export const isTlsRequiredError = (error: unknown): boolean =>
   error instanceof Error &&
   'severity' in error &&
   /no encryption|SSL off|(SSL|TLS).* required|connection is insecure/i.test(error.message);
 
-export const lacksTls = (error: unknown): boolean => /does not support SSL/.test(describeError(error));
+export const isTlsUnsupportedError = (error: unknown): boolean =>
+  /does not support SSL/.test(describeError(error));
 
 /** Adds to a failure of TLS what to change in the URL. */
 export function explainTlsError(error: unknown): unknown {
   const text = describeError(error);
   let advice: string | undefined;
-  if (lacksTls(error)) advice = 'To connect without TLS, set sslmode=disable in DATABASE_URL';
+  if (isTlsUnsupportedError(error)) advice = 'To connect without TLS, set sslmode=disable in DATABASE_URL';
   else if (/altnames|does not match certificate/.test(text)) {
     advice = 'To verify only the issuer, add sslmode=verify-ca&uselibpqcompat=true to DATABASE_URL';
   } else if (/certificate/.test(text) && !('severity' in Object(error))) {

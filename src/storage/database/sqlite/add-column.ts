@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { mapSql, quoteIdentifier } from '../sql-text.ts';
+import { mapSqlSegments, quoteIdentifier } from '../sql-text.ts';
 
-export const isComputedDefaultRefusal = (error: unknown): boolean =>
+export const isNonConstantDefaultError = (error: unknown): boolean =>
   error instanceof Error && error.message.includes('Cannot add a column with non-constant default');
 
 /**
@@ -48,7 +48,7 @@ function fillColumn(native: DatabaseSync, table: string, column: string, express
 
 /** Locates the expression after DEFAULT: a keyword such as CURRENT_DATE, or anything in parentheses. */
 function findDefault(sql: string): { start: number; end: number } {
-  const code = mapSql(
+  const code = mapSqlSegments(
     sql,
     (text) => text,
     (quoted) => ' '.repeat(quoted.length),

@@ -1,7 +1,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { quoteIdentifier, quoteLiteral } from '../sql-text.ts';
 import { type CatalogColumn, sqliteColumnsSql } from '../values/catalog.ts';
-import { placeholders } from '../values/types.ts';
+import { columnTypePlaceholders } from '../values/types.ts';
 import type { WarnOnce } from '../warnings.ts';
 
 /** A condition on the stored value `$`, and what the column holds. */
@@ -9,14 +9,14 @@ type Rule = readonly [condition: string, expected: string];
 
 /** A value that breaks one of these rules is refused. */
 const portableRules: Readonly<Record<string, Rule>> = {
-  [placeholders.timestamp.sqlite]: [
+  [columnTypePlaceholders.timestamp.sqlite]: [
     "$ IS strftime('%Y-%m-%dT%H:%M:%fZ', $, '+0 days')",
     'a Date, or {now} as its default',
   ],
-  [placeholders.date.sqlite]: ["$ IS date($, '+0 days') AND $ >= '0001'", 'a day as YYYY-MM-DD'],
-  [placeholders.boolean.sqlite]: ['$ IN (0, 1)', 'a boolean'],
-  [placeholders.json.sqlite]: ['json_valid($)', 'JSON'],
-  [placeholders.bytes.sqlite]: ["typeof($) = 'blob'", 'a Uint8Array'],
+  [columnTypePlaceholders.date.sqlite]: ["$ IS date($, '+0 days') AND $ >= '0001'", 'a day as YYYY-MM-DD'],
+  [columnTypePlaceholders.boolean.sqlite]: ['$ IN (0, 1)', 'a boolean'],
+  [columnTypePlaceholders.json.sqlite]: ['json_valid($)', 'JSON'],
+  [columnTypePlaceholders.bytes.sqlite]: ["typeof($) = 'blob'", 'a Uint8Array'],
 };
 
 const integerOf = (bits: number): Rule => [
@@ -52,7 +52,7 @@ const replacements: readonly (readonly [RegExp, string])[] = [
  * Checks written values against their columns, since SQLite stores anything anywhere. The checks are
  * temporary triggers: they see raw SQL and computed values too, and they leave the file as it is.
  */
-export class ColumnChecks {
+export class SqliteColumnTypeChecks {
   readonly #native: DatabaseSync;
   readonly #warn: WarnOnce;
   readonly #schemaVersion: StatementSync;
@@ -118,7 +118,8 @@ function* checksFor(column: CatalogColumn, value: string, isChanged: string): It
   }
   const portable = portableRules[column.type];
   const rule =
-    portable ?? (column.type === 'date' ? portableRules[placeholders.date.sqlite] : ordinaryRule(column));
+    portable ??
+    (column.type === 'date' ? portableRules[columnTypePlaceholders.date.sqlite] : ordinaryRule(column));
   if (rule === undefined) return;
   const action = portable
     ? `RAISE(ABORT, ${quoteLiteral(`${name} takes ${rule[1]}.`)})`

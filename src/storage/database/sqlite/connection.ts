@@ -3,7 +3,7 @@ import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
 import { convertColumn } from '../values/results.ts';
 import { sqliteDecoders } from '../values/types.ts';
-import { addColumnWithComputedDefault, isComputedDefaultRefusal } from './add-column.ts';
+import { addColumnWithComputedDefault, isNonConstantDefaultError } from './add-column.ts';
 
 interface Prepared {
   readonly statement: StatementSync;
@@ -27,7 +27,7 @@ export class SqliteConnection {
     try {
       return this.#execute(statement);
     } catch (error) {
-      if (!isComputedDefaultRefusal(error) || !this.native.isTransaction) throw error;
+      if (!isNonConstantDefaultError(error) || !this.native.isTransaction) throw error;
       addColumnWithComputedDefault(this.native, statement.sql);
       return { rows: [] };
     }

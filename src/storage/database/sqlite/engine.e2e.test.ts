@@ -1,21 +1,21 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { idleAcceptance } from '../testing/acceptance.ts';
-import { add, noteTextsOf, openNotes, removeAfterTest } from '../testing/open.ts';
+import { idleTransactionAcceptance } from '../testing/acceptance.ts';
+import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest } from '../testing/open.ts';
 import { newSqlite } from '../testing/place.ts';
 
-idleAcceptance('SQLite', newSqlite);
+idleTransactionAcceptance('SQLite', newSqlite);
 
 it('a write gives up on a lock that stays held', async () => {
   const { place } = await removeAfterTest(newSqlite());
-  const [holder, other] = [await openNotes(place), await openNotes(place)];
+  const [holder, other] = [await openNotesDatabase(place), await openNotesDatabase(place)];
   await holder.exclusively(async (tx) => {
     const busy = setInterval(() => noteTextsOf(tx), 100);
-    const writes = [add(holder, 'a'), add(other, 'b')];
+    const writes = [insertNote(holder, 'a'), insertNote(other, 'b')];
     await Promise.all(writes.map((write) => expect(write).rejects.toMatchObject({ code: 'unavailable' })));
     clearInterval(busy);
   });
-  await add(holder, 'c');
+  await insertNote(holder, 'c');
   expect(await noteTextsOf(other)).toEqual(['c']);
 });
 

@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
 import type {
-  BeginOptions,
+  BeginTransactionOptions,
   DatabaseEngine,
   DatabaseServerState,
   SqlStatement,
@@ -16,11 +16,11 @@ import { limits } from '../limits.ts';
 import { classifyStatement } from '../operation.ts';
 import { inMemoryPath } from '../place.ts';
 import { Semaphore } from '../semaphore.ts';
-import { sqlOutlineOf } from '../sql-text.ts';
+import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { WarnOnce } from '../warnings.ts';
-import { ColumnChecks } from './column-checks.ts';
+import { SqliteColumnTypeChecks } from './column-checks.ts';
 import { SqliteConnection } from './connection.ts';
-import { TableRebuild } from './rebuild.ts';
+import { SqliteTableRebuild } from './rebuild.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 
 /** Opens a file that all instances on this machine may share. */
@@ -61,7 +61,7 @@ class SqliteEngine implements DatabaseEngine {
   readonly #writer: SqliteConnection;
   /** Reads need not wait for an open transaction. A database in memory cannot have a second connection. */
   #reader: SqliteConnection | undefined;
-  #checks: ColumnChecks | undefined;
+  #checks: SqliteColumnTypeChecks | undefined;
   #log: WriteAheadLog | undefined;
   #storageError: { readonly error: unknown; readonly untilMs: number } | undefined;
 
@@ -77,7 +77,7 @@ class SqliteEngine implements DatabaseEngine {
     // The last pragma reads the database, which makes SQLite create the write-ahead log.
     const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
     await this.#whenFree(() => this.#writer.native.exec(pragmas));
-    this.#checks = await this.#whenFree(() => new ColumnChecks(this.#writer.native, warn));
+    this.#checks = await this.#whenFree(() => new SqliteColumnTypeChecks(this.#writer.native, warn));
     if (this.#file === inMemoryPath) return;
     const reader = new SqliteConnection(this.#file);
     this.#reader = reader;
@@ -97,7 +97,7 @@ class SqliteEngine implements DatabaseEngine {
     return result;
   }
 
-  async begin({ kind, accessMode, isUrgent }: BeginOptions): Promise<TransactionSession> {
+  async begin({ kind, accessMode, isUrgent }: BeginTransactionOptions): Promise<TransactionSession> {
     const writer = this.#writer;
     const isMigration = kind === 'migration' || kind === 'rebuild';
     const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
@@ -161,7 +161,7 @@ class SqliteEngine implements DatabaseEngine {
   }
 
   /** Rolls back what is not committed, restores the connection's settings, and releases the write lock. */
-  #end(isReadOnly: boolean, kind: BeginOptions['kind']): void {
+  #end(isReadOnly: boolean, kind: BeginTransactionOptions['kind']): void {
     const { native } = this.#writer;
     try {
       if (!native.isOpen) return;
@@ -174,9 +174,9 @@ class SqliteEngine implements DatabaseEngine {
   }
 
   /** The caller holds the write lock and has begun a transaction. */
-  #session(isReadOnly: boolean, kind: BeginOptions['kind']): TransactionSession {
+  #session(isReadOnly: boolean, kind: BeginTransactionOptions['kind']): TransactionSession {
     const clock = this.#clock;
-    const rebuild = kind === 'rebuild' ? new TableRebuild(this.#writer.native) : undefined;
+    const rebuild = kind === 'rebuild' ? new SqliteTableRebuild(this.#writer.native) : undefined;
     let isOpen = true;
     let idleUntilMs = clock.nowMs() + limits.idleInTransactionMsMax;
     const end = (): void => {
@@ -192,7 +192,7 @@ class SqliteEngine implements DatabaseEngine {
       });
     let timer = watch();
     const query = async (statement: SqlStatement): Promise<StatementResult> => {
-      if (kind === 'migration' && needsRebuild.test(sqlOutlineOf(statement.sql)))
+      if (kind === 'migration' && needsRebuild.test(stripSqlLiteralsAndComments(statement.sql)))
         throw new ForeignKeysEnforcedError();
       try {
         if (isOpen && statement.sql === 'COMMIT') rebuild?.finish();

@@ -4,7 +4,7 @@ import type { DatabaseSync } from 'node:sqlite';
  * A migration that drops tables, as sqlite.org/lang_altertable.html (section 8) prescribes for changing a
  * column. Foreign keys are off, because DROP TABLE would otherwise delete the rows that refer to the table.
  */
-export class TableRebuild {
+export class SqliteTableRebuild {
   readonly #native: DatabaseSync;
   readonly #orphansBefore: ReadonlyMap<string, number>;
   readonly #sequences: readonly Record<string, unknown>[];

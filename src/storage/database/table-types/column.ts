@@ -11,4 +11,4 @@ export interface TypedColumn {
   readonly isComputed: boolean | number;
 }
 
-export const jsonType = 'string | number | boolean | object';
+export const jsonColumnTypeScriptType = 'string | number | boolean | object';

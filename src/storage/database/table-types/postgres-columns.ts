@@ -1,9 +1,9 @@
 import { sql } from 'kysely';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { type DatabaseDefinition, openDatabase } from '../open.ts';
-import type { DatabaseHost } from '../retry.ts';
-import { placeholders } from '../values/types.ts';
-import { jsonType, type TypedColumn } from './column.ts';
+import type { DatabaseClockAndRandom } from '../retry.ts';
+import { columnTypePlaceholders } from '../values/types.ts';
+import { jsonColumnTypeScriptType, type TypedColumn } from './column.ts';
 
 interface Row extends Omit<TypedColumn, 'type'> {
   readonly declared: string;
@@ -52,7 +52,7 @@ const parsedTypes: readonly (readonly [RegExp, string | undefined])[] = [
 export async function postgresColumns(
   owner: string,
   { migrations }: DatabaseDefinition,
-  host: DatabaseHost,
+  host: DatabaseClockAndRandom,
   url: string,
 ): Promise<TypedColumn[]> {
   const name = `holdfast_types_${host.random.u32()}_${host.random.u32()}`;
@@ -91,7 +91,7 @@ function withDatabase(url: string, name: string): string {
 }
 
 function typeOf({ declared, base, labels }: Row): string | undefined {
-  if (declared === placeholders.json.postgresql) return jsonType;
+  if (declared === columnTypePlaceholders.json.postgresql) return jsonColumnTypeScriptType;
   if (labels.length > 0) return labels.map((label) => JSON.stringify(label)).join(' | ');
 
   const parsed = parsedTypes.find(([pattern]) => pattern.test(base));

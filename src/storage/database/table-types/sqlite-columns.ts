@@ -1,9 +1,9 @@
 import { sql } from 'kysely';
 import { type DatabaseDefinition, openDatabase } from '../open.ts';
 import { inMemoryPath } from '../place.ts';
-import type { DatabaseHost } from '../retry.ts';
-import { placeholders } from '../values/types.ts';
-import { jsonType, type TypedColumn } from './column.ts';
+import type { DatabaseClockAndRandom } from '../retry.ts';
+import { columnTypePlaceholders } from '../values/types.ts';
+import { jsonColumnTypeScriptType, type TypedColumn } from './column.ts';
 
 const columnsSql = `SELECT t.name AS "table", c.name, lower(c.type) AS type,
     CASE WHEN c."notnull" OR c.pk THEN 0 ELSE 1 END AS "isNullable",
@@ -17,11 +17,11 @@ const columnsSql = `SELECT t.name AS "table", c.name, lower(c.type) AS type,
   ORDER BY t.name, c.cid`;
 
 const portableTypes: Readonly<Record<string, string>> = {
-  [placeholders.timestamp.sqlite]: 'Date',
-  [placeholders.date.sqlite]: 'string',
-  [placeholders.boolean.sqlite]: 'boolean',
-  [placeholders.json.sqlite]: jsonType,
-  [placeholders.bytes.sqlite]: 'Uint8Array',
+  [columnTypePlaceholders.timestamp.sqlite]: 'Date',
+  [columnTypePlaceholders.date.sqlite]: 'string',
+  [columnTypePlaceholders.boolean.sqlite]: 'boolean',
+  [columnTypePlaceholders.json.sqlite]: jsonColumnTypeScriptType,
+  [columnTypePlaceholders.bytes.sqlite]: 'Uint8Array',
 };
 
 /** A type that the two databases read differently is the union of both. */
@@ -38,7 +38,7 @@ const ordinaryTypes: readonly (readonly [RegExp, string])[] = [
 export async function sqliteColumns(
   owner: string,
   { migrations }: DatabaseDefinition,
-  host: DatabaseHost,
+  host: DatabaseClockAndRandom,
 ): Promise<TypedColumn[]> {
   const database = await openDatabase({ file: inMemoryPath }, { host, schema: { owner, migrations } });
   try {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { host, openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import { databaseTestHost, openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
-import { tableTypes } from './table-types.ts';
+import { generateTableTypes } from './table-types.ts';
 
 const migrations = [
   "CREATE TYPE mood AS ENUM ('calm', 'busy')",
@@ -15,9 +15,13 @@ const migrations = [
 test('reads types from PostgreSQL where SQLite cannot run the migrations, and touches no data', async () => {
   const { place } = await removeAfterTest(newPostgres());
   const fallback = `${place.url}?dbname=${place.url.split('/').at(-1)}`;
-  await expect(tableTypes('notes', { migrations }, { host })).rejects.toThrow('add --postgres <url>');
+  await expect(generateTableTypes('notes', { migrations }, { host: databaseTestHost })).rejects.toThrow(
+    'add --postgres <url>',
+  );
 
-  expect((await tableTypes('notes', { migrations }, { host, fallback })).source).toContain(`
+  expect(
+    (await generateTableTypes('notes', { migrations }, { host: databaseTestHost, fallback })).source,
+  ).toContain(`
   "audit.log": {
     at: Date;
   };

@@ -1,7 +1,7 @@
 import { CamelCasePlugin } from 'kysely';
 import { expect, test } from 'vitest';
-import { host } from '../testing/open.ts';
-import { tableTypes } from './table-types.ts';
+import { databaseTestHost } from '../testing/open.ts';
+import { generateTableTypes } from './table-types.ts';
 
 test('types portable, nullable, generated and computed columns after the last migration', async () => {
   const migrations = [
@@ -10,7 +10,7 @@ test('types portable, nullable, generated and computed columns after the last mi
       twice BIGINT GENERATED ALWAYS AS (n * 2) STORED)`,
     ['ALTER TABLE notes DROP COLUMN old', 'CREATE VIEW days AS SELECT day, count(*) AS n FROM notes'],
   ];
-  expect((await tableTypes('notes', { migrations }, { host })).source).toContain(`
+  expect((await generateTableTypes('notes', { migrations }, { host: databaseTestHost })).source).toContain(`
 import type { Generated, GeneratedAlways } from 'holdfast';
 
 export interface Tables {
@@ -35,19 +35,31 @@ export interface Tables {
 
 test('uses the names that the plugins give', async () => {
   const migrations = ['CREATE TABLE line_items (unit_price INTEGER PRIMARY KEY)'];
-  const { source } = await tableTypes('shop', { migrations, plugins: [new CamelCasePlugin()] }, { host });
+  const { source } = await generateTableTypes(
+    'shop',
+    { migrations, plugins: [new CamelCasePlugin()] },
+    { host: databaseTestHost },
+  );
   expect(source).toContain('  lineItems: {\n    unitPrice: number;');
 });
 
 test('names the migration that SQLite cannot run', async () => {
-  const types = tableTypes('shop', { migrations: ["CREATE TYPE mood AS ENUM ('ok')"] }, { host });
+  const types = generateTableTypes(
+    'shop',
+    { migrations: ["CREATE TYPE mood AS ENUM ('ok')"] },
+    { host: databaseTestHost },
+  );
   await expect(types).rejects.toThrow(/on SQLite: Migration 1 of shop/);
 });
 
 test('leaves out a column that no query could name, and does not type a list as one value', async () => {
   const migrations = ['CREATE TABLE people (line_1 TEXT, visits TIMESTAMPTZ[])'];
   const typesWith = (options) =>
-    tableTypes('crm', { migrations, plugins: [new CamelCasePlugin(options)] }, { host });
+    generateTableTypes(
+      'crm',
+      { migrations, plugins: [new CamelCasePlugin(options)] },
+      { host: databaseTestHost },
+    );
 
   const { source, warnings } = await typesWith({});
   expect(source).not.toContain('line1');

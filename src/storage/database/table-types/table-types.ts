@@ -1,20 +1,20 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseDefinition } from '../open.ts';
-import type { DatabaseHost } from '../retry.ts';
+import type { DatabaseClockAndRandom } from '../retry.ts';
 import type { TypedColumn } from './column.ts';
 import { isColumnReachableByKey, rowKeyForColumn } from './names.ts';
 import { postgresColumns } from './postgres-columns.ts';
 import { sqliteColumns } from './sqlite-columns.ts';
 
 export interface TableTypesOptions {
-  readonly host: DatabaseHost;
+  readonly host: DatabaseClockAndRandom;
   /** The PostgreSQL server to read the types from. */
   readonly postgres?: string | undefined;
   /** The server to read them from if the migrations do not run on SQLite. */
   readonly fallback?: string | undefined;
 }
 
-export interface TableTypes {
+export interface GeneratedTableTypes {
   readonly source: string;
   readonly warnings: readonly string[];
 }
@@ -23,11 +23,11 @@ export interface TableTypes {
  * Returns a TypeScript module that exports the `Tables` of a service. The migrations run on an empty
  * database, so no stored data is touched.
  */
-export async function tableTypes(
+export async function generateTableTypes(
   owner: string,
   definition: DatabaseDefinition,
   options: TableTypesOptions,
-): Promise<TableTypes> {
+): Promise<GeneratedTableTypes> {
   const { plugins = [] } = definition;
   const lines: string[] = [];
   const warnings: string[] = [];

@@ -3,13 +3,20 @@ import { describe, expect, it } from 'vitest';
 import { describeError } from '../../../foundation/std/index.ts';
 import { type Migrations, sql, type Transaction } from '../index.ts';
 import { migrationsAcceptance } from './migrations-acceptance.ts';
-import { add, migrations, noteTextsOf, openNotes, removeAfterTest, type Tables } from './open.ts';
+import {
+  insertNote,
+  type NotesTables,
+  notesMigrations,
+  noteTextsOf,
+  openNotesDatabase,
+  removeAfterTest,
+} from './open.ts';
 import type { TestPlace } from './place.ts';
 
 /** Tests the behaviour that all engines share. */
 export function databaseAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   const place = async () => (await removeAfterTest(newPlace())).place;
-  const open = async () => openNotes(await place());
+  const open = async () => openNotesDatabase(await place());
 
   describe(`${name}: statements`, () => {
     it('statements keep any text and large numbers, and never reuse an id', async () => {
@@ -30,9 +37,9 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
     it('lends a connection, on which each statement commits by itself', async () => {
       const db = await open();
       const failed = db.connection().execute(async (one) => {
-        await add(one, 'a');
-        await one.transaction().execute((tx) => add(tx, 'b'));
-        await add(one, 'a');
+        await insertNote(one, 'a');
+        await one.transaction().execute((tx) => insertNote(tx, 'b'));
+        await insertNote(one, 'a');
       });
       await expect(failed).rejects.toThrow(/unique/i);
       expect(await noteTextsOf(db)).toEqual(['a', 'b']);
@@ -43,7 +50,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       await expect(sql`SELECT nothing FROM notes`.execute(db)).rejects.toThrow(/nothing/);
       await expect(sql`SELECT 1; DELETE FROM notes`.execute(db)).rejects.toThrow('multiple commands');
       await expect(sql`BEGIN`.execute(db)).rejects.toThrow('use transaction()');
-      await expect(add(db.replica() as never, 'a')).rejects.toThrow('only reads');
+      await expect(insertNote(db.replica() as never, 'a')).rejects.toThrow('only reads');
       expect(() => db.replica({ stalenessMsMax: Number.NaN })).toThrow('0 or more');
       await expect(db.selectFrom('notes').selectAll().stream().next()).rejects.toThrow(
         'cannot be streamed',
@@ -55,15 +62,15 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
 
     it('an error names the failed statement, without its parameters', async () => {
       const db = await open();
-      await add(db, 'secret');
-      const error = await add(db, 'secret').catch((thrown: unknown) => thrown);
+      await insertNote(db, 'secret');
+      const error = await insertNote(db, 'secret').catch((thrown: unknown) => thrown);
       expect(describeError(error)).toMatch(/unique.*in the statement insert into "notes"/i);
       expect(describeError(error)).not.toContain('secret');
       expect(error).toHaveProperty('code');
     });
 
     it('statements pass through plugins', async () => {
-      const db = await openNotes(await place(), { plugins: [new CamelCasePlugin()] });
+      const db = await openNotesDatabase(await place(), { plugins: [new CamelCasePlugin()] });
       const select = sql`SELECT 1 AS first_one`;
       expect((await db.exclusively((tx) => select.execute(tx))).rows).toEqual([{ firstOne: 1 }]);
     });
@@ -78,17 +85,17 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
 type NewPlace = () => Promise<TestPlace['place']>;
 
 function transactions(place: NewPlace): void {
-  const open = async () => openNotes(await place());
+  const open = async () => openNotesDatabase(await place());
 
   it('transactions take effect whole or not at all, even if the error is caught', async () => {
     const db = await open();
-    const run = (work: (tx: Transaction<Tables>) => Promise<unknown>) =>
-      db.transaction().execute((tx) => add(tx, 'a').then(() => work(tx)));
+    const run = (work: (tx: Transaction<NotesTables>) => Promise<unknown>) =>
+      db.transaction().execute((tx) => insertNote(tx, 'a').then(() => work(tx)));
     await expect(run(() => Promise.reject(new Error('given up')))).rejects.toThrow('given up');
-    await expect(run((tx) => add(tx, 'a'))).rejects.toThrow(/unique/i);
-    await expect(run((tx) => add(tx, 'a').catch(() => {}))).rejects.toThrow(/unique/i);
+    await expect(run((tx) => insertNote(tx, 'a'))).rejects.toThrow(/unique/i);
+    await expect(run((tx) => insertNote(tx, 'a').catch(() => {}))).rejects.toThrow(/unique/i);
     const readOnly = db.transaction().setAccessMode('read only');
-    await expect(readOnly.execute((tx) => add(tx, 'a'))).rejects.toThrow(/read-?only/);
+    await expect(readOnly.execute((tx) => insertNote(tx, 'a'))).rejects.toThrow(/read-?only/);
     expect(await noteTextsOf(db)).toEqual([]);
     await run(async (tx) => {
       expect([await noteTextsOf(tx), await noteTextsOf(db)]).toEqual([['a'], []]);
@@ -99,11 +106,11 @@ function transactions(place: NewPlace): void {
   it('transactions continue after a rollback to a savepoint', async () => {
     const db = await open();
     const tx = await db.startTransaction().execute();
-    await add(tx, 'a');
+    await insertNote(tx, 'a');
     const saved = await tx.savepoint('before').execute();
-    await expect(add(saved, 'a')).rejects.toThrow(/unique/i);
+    await expect(insertNote(saved, 'a')).rejects.toThrow(/unique/i);
     await saved.rollbackToSavepoint('before').execute();
-    await add(tx, 'b');
+    await insertNote(tx, 'b');
     await tx.commit().execute();
     expect(await noteTextsOf(db)).toEqual(['a', 'b']);
   });
@@ -112,10 +119,10 @@ function transactions(place: NewPlace): void {
     'transactions lose no update across instances: %s',
     async (how) => {
       const shared = await place();
-      const first = await openNotes(shared);
-      const second = await openNotes(shared);
-      await add(first, 'a');
-      const increment = async (tx: Transaction<Tables>) => {
+      const first = await openNotesDatabase(shared);
+      const second = await openNotesDatabase(shared);
+      await insertNote(first, 'a');
+      const increment = async (tx: Transaction<NotesTables>) => {
         const { count } = await tx.selectFrom('notes').select('count').executeTakeFirstOrThrow();
         await tx
           .updateTable('notes')
@@ -137,9 +144,9 @@ function isolation(place: NewPlace): void {
   it.each(['snapshot', 'read uncommitted', 'repeatable read'] as const)(
     'a rejected transaction at the level %s leaves nothing behind',
     async (level) => {
-      const db = await openNotes(await place());
-      const work = (tx: Transaction<Tables>) =>
-        add(tx, 'a').then(() => Promise.reject(new Error('given up')));
+      const db = await openNotesDatabase(await place());
+      const work = (tx: Transaction<NotesTables>) =>
+        insertNote(tx, 'a').then(() => Promise.reject(new Error('given up')));
       await expect(db.transaction().setIsolationLevel(level).execute(work)).rejects.toThrow('given up');
       expect(await noteTextsOf(db)).toEqual([]);
     },
@@ -147,12 +154,12 @@ function isolation(place: NewPlace): void {
 
   it('exclusive transactions see their predecessors, so they never overlap or repeat', async () => {
     const shared = await place();
-    const instances = [await openNotes(shared), await openNotes(shared)];
+    const instances = [await openNotesDatabase(shared), await openNotesDatabase(shared)];
     const seen: number[] = [];
-    const append = async (tx: Transaction<Tables>) => {
+    const append = async (tx: Transaction<NotesTables>) => {
       const { length } = await noteTextsOf(tx);
       seen.push(length);
-      await add(tx, `${length}`);
+      await insertNote(tx, `${length}`);
     };
     await Promise.all([...instances, ...instances, ...instances].map((db) => db.exclusively(append)));
     expect(seen).toEqual([0, 1, 2, 3, 4, 5]);
@@ -160,26 +167,26 @@ function isolation(place: NewPlace): void {
 }
 
 function migrating(place: NewPlace): void {
-  const later: Migrations<Tables> = [
-    ...migrations,
+  const later: Migrations<NotesTables> = [
+    ...notesMigrations,
     ["INSERT INTO notes (text) VALUES ('a')"],
-    (tx) => add(tx, 'b'),
+    (tx) => insertNote(tx, 'b'),
   ];
 
   it('migrations run once when instances start together, and leave older instances working', async () => {
     const shared = await place();
-    const startAll = (list: Migrations<Tables>) =>
+    const startAll = (list: Migrations<NotesTables>) =>
       Promise.all(
-        [1, 2, 3, 4].map(() => openNotes(shared, { schema: { owner: 'test', migrations: list } })),
+        [1, 2, 3, 4].map(() => openNotesDatabase(shared, { schema: { owner: 'test', migrations: list } })),
       );
-    const [older] = await startAll(migrations);
+    const [older] = await startAll(notesMigrations);
     await startAll(later);
     expect(await noteTextsOf(older as NonNullable<typeof older>)).toEqual(['a', 'b']);
-    expect(await noteTextsOf(await openNotes(shared))).toEqual(['a', 'b']);
+    expect(await noteTextsOf(await openNotesDatabase(shared))).toEqual(['a', 'b']);
   });
 
   it('only the failed migration is rolled back, and each owner has its own version', async () => {
-    const db = await openNotes(await place());
+    const db = await openNotesDatabase(await place());
     const failing = db.migrate('test', [...later, ['DELETE FROM notes', 'CREATE TABEL x']]);
     await expect(failing).rejects.toThrow(/^Migration 4 of test failed.*syntax error/);
     await db.migrate('library', ['CREATE TABLE a (id {id})', 'CREATE TABLE b (id {id})']);
@@ -191,20 +198,20 @@ function migrating(place: NewPlace): void {
 }
 
 /** Tests the timeout of idle transactions. It is separate because it takes seconds. */
-export function idleAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
+export function idleTransactionAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   it(`${name}: a transaction that hangs is rolled back, and the others go on`, async () => {
-    const db = await openNotes((await removeAfterTest(newPlace())).place);
+    const db = await openNotesDatabase((await removeAfterTest(newPlace())).place);
     const started = Promise.withResolvers<void>();
     const resumed = Promise.withResolvers<void>();
     const hanging = db.exclusively(async (tx) => {
-      await add(tx, 'lost');
+      await insertNote(tx, 'lost');
       started.resolve();
       await resumed.promise;
     });
     await started.promise;
     const next = () =>
       db
-        .exclusively((tx) => add(tx, 'kept'))
+        .exclusively((tx) => insertNote(tx, 'kept'))
         .then(
           () => true,
           () => false,

@@ -77,7 +77,7 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
 }
 
 /** `place` holds the database that release 0b06e541 left after it applied `releasedMigrations`. */
-export async function expectAdoption(place: DatabasePlace, row: object): Promise<void> {
+export async function expectOldDatabaseAccepted(place: DatabasePlace, row: object): Promise<void> {
   const db = await openWithMigrations(place, releasedMigrations);
   expect(await selectRows(db, 'SELECT * FROM prices')).toEqual([{ id: 1, cents: 5, ...row }]);
   await expect(openWithMigrations(place, [releasedMigrations[0], scale])).rejects.toThrow(

@@ -12,22 +12,26 @@ import {
 } from '../index.ts';
 import type { OpenOptions } from '../open.ts';
 
-export const host = nodeHost({ faultsAllowed: false });
+export const databaseTestHost = nodeHost({ faultsAllowed: false });
 
-export interface Tables {
+export interface NotesTables {
   notes: { id: Generated<number>; text: string; count: Generated<number> };
 }
 
-export const migrations: Migrations<Tables> = [
+export const notesMigrations: Migrations<NotesTables> = [
   'CREATE TABLE notes (id {id}, text TEXT NOT NULL UNIQUE, count BIGINT NOT NULL DEFAULT 0)',
 ];
 
 /** Opens a database with a table of notes, and closes it when the test ends. */
-export async function openNotes(
+export async function openNotesDatabase(
   place: DatabasePlace,
-  options: Partial<OpenOptions<Tables>> = {},
-): Promise<Database<Tables>> {
-  const database = await openDatabase(place, { host, schema: { owner: 'test', migrations }, ...options });
+  options: Partial<OpenOptions<NotesTables>> = {},
+): Promise<Database<NotesTables>> {
+  const database = await openDatabase(place, {
+    host: databaseTestHost,
+    schema: { owner: 'test', migrations: notesMigrations },
+    ...options,
+  });
   onTestFinished(() => database.destroy());
   return database;
 }
@@ -41,7 +45,7 @@ export async function openWithMigrations(
   const warnings: string[] = [];
   const log = { info() {}, warn: (text: string) => warnings.push(text) } as unknown as Logger;
   const schema = { owner: 'test', migrations: list };
-  const database = await openDatabase(place, { host, log, schema, ...options });
+  const database = await openDatabase(place, { host: databaseTestHost, log, schema, ...options });
   onTestFinished(() => database.destroy());
   return Object.assign(database, { warnings });
 }
@@ -56,11 +60,11 @@ export async function removeAfterTest<T extends { remove(): Promise<void> }>(mad
   return resource;
 }
 
-type Writer = Pick<Database<Tables>, 'insertInto'>;
+type Writer = Pick<Database<NotesTables>, 'insertInto'>;
 
-export const add = (db: Writer, text: string): Promise<unknown> =>
+export const insertNote = (db: Writer, text: string): Promise<unknown> =>
   db.insertInto('notes').values({ text }).execute();
 
-export async function noteTextsOf(db: Pick<Database<Tables>, 'selectFrom'>): Promise<string[]> {
+export async function noteTextsOf(db: Pick<Database<NotesTables>, 'selectFrom'>): Promise<string[]> {
   return (await db.selectFrom('notes').select('text').orderBy('id').execute()).map(({ text }) => text);
 }

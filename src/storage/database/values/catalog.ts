@@ -23,11 +23,11 @@ export const sqliteColumnsSql = `SELECT t.name AS "table", c.name, lower(c.type)
  * A marker table that records that a SQLite file comes from a release that bound numbers as floats. Such a
  * file is otherwise recognized by its lack of checksums, which the first start adds.
  */
-export const floatMarker = 'holdfast_float_parameters';
+export const floatBindingMarkerTable = 'holdfast_float_parameters';
 
 const sqliteCatalogSql = `${sqliteColumnsSql}
-  UNION ALL SELECT '${floatMarker}', '', '', NULL, 0, 0, 0 FROM sqlite_master
-  WHERE name = '${floatMarker}' OR name = 'schema_versions'
+  UNION ALL SELECT '${floatBindingMarkerTable}', '', '', NULL, 0, 0, 0 FROM sqlite_master
+  WHERE name = '${floatBindingMarkerTable}' OR name = 'schema_versions'
     AND NOT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'holdfast_migrations')`;
 
 /**
@@ -57,7 +57,7 @@ export class ColumnCatalog {
    * for 5, and its program may rely on 5 / 2 being 2.5, so numbers are still bound that way.
    */
   get bindsFloats(): boolean {
-    return this.tables.has(floatMarker);
+    return this.tables.has(floatBindingMarkerTable);
   }
 
   async load(query: (statement: SqlStatement) => Promise<StatementResult>): Promise<void> {
@@ -72,7 +72,7 @@ export class ColumnCatalog {
 
   /**
    * Returns the columns that a statement names together with their table. `outline` is the statement as
-   * `sqlOutlineOf` returns it.
+   * `stripSqlLiteralsAndComments` returns it.
    */
   namedIn(outline: string): readonly CatalogColumn[] {
     const words = new Set(outline.match(/\w+/g));

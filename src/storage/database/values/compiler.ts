@@ -27,8 +27,8 @@ import {
 import type { DatabaseEngine } from '../engine.ts';
 import type { WarnOnce } from '../warnings.ts';
 import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
-import { jsonText } from './parameters.ts';
-import { placeholders } from './types.ts';
+import { serializeJsonColumn } from './parameters.ts';
+import { columnTypePlaceholders } from './types.ts';
 
 /** Extends Kysely's compiler where the same query would mean different things on the two databases. */
 function portable(Base: new () => DefaultQueryCompiler, system: DatabaseEngine['system']) {
@@ -83,7 +83,8 @@ function portable(Base: new () => DefaultQueryCompiler, system: DatabaseEngine['
       if (!ValueNode.is(node) || node.value === null) return node;
       const { value } = node;
       const name = `${column.table}.${column.name}`;
-      if (column.type === placeholders.json[system]) return ValueNode.create(jsonText(value, name));
+      if (column.type === columnTypePlaceholders.json[system])
+        return ValueNode.create(serializeJsonColumn(value, name));
       // Serialize arrays as JSON here. `pg` would send an SQL array, and an empty one, `{}`, would be stored
       // as an empty JSON object.
       if (Array.isArray(value) && /^jsonb?$/.test(column.type))
@@ -114,10 +115,10 @@ function differenceOf(
     return 'is given a decimal as text, which PostgreSQL refuses.';
   }
   if (typeof value !== 'object' && typeof value !== 'boolean') return undefined;
-  let kind: keyof typeof placeholders = typeof value === 'boolean' ? 'boolean' : 'json';
+  let kind: keyof typeof columnTypePlaceholders = typeof value === 'boolean' ? 'boolean' : 'json';
   if (isDate(value)) kind = 'timestamp';
   if (ArrayBuffer.isView(value)) kind = 'bytes';
-  if (type === placeholders[kind].sqlite) return undefined;
+  if (type === columnTypePlaceholders[kind].sqlite) return undefined;
   return `is given a value that PostgreSQL stores differently or refuses: declare the column as {${kind}}.`;
 }
 

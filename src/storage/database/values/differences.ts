@@ -1,16 +1,21 @@
 import { isDate } from 'node:util/types';
 import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { mapSql, normalizedSqlOf, sqlOutlineOf, usesPlatformTables } from '../sql-text.ts';
+import {
+  mapSqlSegments,
+  normalizedSqlOf,
+  stripSqlLiteralsAndComments,
+  usesPlatformTables,
+} from '../sql-text.ts';
 import type { WarnOnce } from '../warnings.ts';
 import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
-import { isTimestampText, placeholders } from './types.ts';
+import { columnTypePlaceholders, isTimestampText } from './types.ts';
 
 const selectedCondition =
   /^select (?:(?! from ).)*(\bexists ?\(|(((?<!->?)[=<>] ?[\w.?']+|\bis (not )?null)\)?|\btrue|\bfalse) as )/;
 
 /**
- * Patterns that are matched against a statement's normalized text (`sqlOutlineOf`), each with its warning.
+ * Patterns that are matched against a statement's normalized text (`stripSqlLiteralsAndComments`), each with its warning.
  */
 const patterns: readonly (readonly [RegExp, string])[] = [
   [/(?<!\)( not)?) like /, 'LIKE ignores case on SQLite only: apply lower() to both sides.'],
@@ -62,7 +67,7 @@ export class PostgresDifferenceChecker {
     const checks = this.#checks.get(sql) ?? this.#checksOf(sql);
     if (checks.count >= limits.checksPerStatementMax) return;
     const count = checks.count++;
-    const outline = sqlOutlineOf(sql);
+    const outline = stripSqlLiteralsAndComments(sql);
     // Skip statements on SQLite's own catalog, because a library that reads it uses a different statement on
     // PostgreSQL.
     if (/\bsqlite_(master|schema)\b/.test(outline)) return;
@@ -145,14 +150,17 @@ export class PostgresDifferenceChecker {
       /(?:\b(?:then|else|select not|nullif ?\()|, not) ?(?:\w+\.)?(\w+)/g,
     )) {
       const column = columns.find((each) => each.name.toLowerCase() === name);
-      if (column?.type !== placeholders.boolean.sqlite && column?.type !== placeholders.json.sqlite)
+      if (
+        column?.type !== columnTypePlaceholders.boolean.sqlite &&
+        column?.type !== columnTypePlaceholders.json.sqlite
+      )
         continue;
       const subject = `A value computed from ${column.table}.${column.name}`;
       yield `${subject} is a number or text on SQLite only: select the column.`;
     }
     for (const name of names) {
       if (!rows.some((row) => isTimestampText(row[name]))) continue;
-      if (columns.some(({ type }) => type === placeholders.timestamp.sqlite)) {
+      if (columns.some(({ type }) => type === columnTypePlaceholders.timestamp.sqlite)) {
         yield `The computed timestamp ${name} is text on SQLite only: apply new Date() to it.`;
       }
     }
@@ -164,9 +172,9 @@ const parameterAt = (outline: string, index: number, parameters: readonly unknow
   parameters[outline.slice(0, index).split('?').length - 1];
 
 function fits(value: unknown, type: string): boolean {
-  if (type === placeholders.timestamp.sqlite) return isDate(value) || isTimestampText(value);
-  if (type === placeholders.date.sqlite) return /^\d{4}-\d\d-\d\d$/.test(String(value));
-  if (type === placeholders.boolean.sqlite) return typeof value !== 'string';
+  if (type === columnTypePlaceholders.timestamp.sqlite) return isDate(value) || isTimestampText(value);
+  if (type === columnTypePlaceholders.date.sqlite) return /^\d{4}-\d\d-\d\d$/.test(String(value));
+  if (type === columnTypePlaceholders.boolean.sqlite) return typeof value !== 'string';
   const bits = integerBits.get(type);
   if (bits === undefined) return true;
   return (
@@ -179,7 +187,7 @@ function fits(value: unknown, type: string): boolean {
 
 function* inText(sql: string, outline: string): Iterable<string> {
   for (const [pattern, text] of patterns) if (pattern.test(outline)) yield text;
-  const code = mapSql(sql, String, () => ' ');
+  const code = mapSqlSegments(sql, String, () => ' ');
   const name = /\b[a-z]\w*[A-Z]\w*/.exec(code)?.[0];
   if (name !== undefined) {
     yield `PostgreSQL turns the unquoted name ${name} into lower case: write "${name}", or use snake_case.`;

@@ -63,7 +63,7 @@ function forSqlite(value: unknown): unknown {
 }
 
 /** Serializes the value of a `{json}` column. Throws if it would not be read back as it is. */
-export function jsonText(value: unknown, column: string): string {
+export function serializeJsonColumn(value: unknown, column: string): string {
   return JSON.stringify(value, function (this: Record<string, unknown>, key: string, converted: unknown) {
     const original = this[key];
     const isOmitted = original === undefined && !Array.isArray(this);

@@ -1,7 +1,7 @@
 import type { DatabaseEngine, StatementResult } from '../engine.ts';
-import { sqlOutlineOf } from '../sql-text.ts';
+import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
-import { SelectList } from './select-list.ts';
+import { SqlSelectListAnalyzer } from './select-list.ts';
 import { sqliteDecoders } from './types.ts';
 
 export function convertColumn(
@@ -24,8 +24,8 @@ export function convertComputedColumns(
   if (computed.length === 0 || rows.length === 0) return;
   if (system === 'sqlite' && !/\b(min|max|coalesce)\s*\(/i.test(sql)) return;
 
-  const outline = sqlOutlineOf(sql);
-  const list = new SelectList(outline);
+  const outline = stripSqlLiteralsAndComments(sql);
+  const list = new SqlSelectListAnalyzer(outline);
   if (system === 'postgresql') {
     for (const name of computed) {
       if (isComputedFromIntegers(list.sourceOf(name), list, catalog))
@@ -43,7 +43,11 @@ export function convertComputedColumns(
 }
 
 /** Arithmetic on decimals is exact, and stays text so that it is not rounded. */
-function isComputedFromIntegers(source: string, list: SelectList, catalog: ColumnCatalog): boolean {
+function isComputedFromIntegers(
+  source: string,
+  list: SqlSelectListAnalyzer,
+  catalog: ColumnCatalog,
+): boolean {
   // Only these turn integers into NUMERIC. Any other NUMERIC, such as the result of a function, is a decimal.
   const widensIntegers = /\b(sum|avg|round) \(|\.\d/.test(source);
   const hasCast = /\b(numeric|decimal)\b/.test(source);
@@ -55,7 +59,11 @@ function isComputedFromIntegers(source: string, list: SelectList, catalog: Colum
 }
 
 /** Returns the columns that a reference such as `price` or `lines.price` may stand for. */
-function columnsOf(reference: string, list: SelectList, catalog: ColumnCatalog): readonly CatalogColumn[] {
+function columnsOf(
+  reference: string,
+  list: SqlSelectListAnalyzer,
+  catalog: ColumnCatalog,
+): readonly CatalogColumn[] {
   const [name = '', qualifier] = reference.split('.').reverse();
   const tables = qualifier ? list.tablesOf(qualifier) : [];
   const scope = tables.length > 0 ? tables.join(' ') : list.outline;

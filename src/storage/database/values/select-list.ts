@@ -1,5 +1,5 @@
 /**
- * A word or symbol of a statement's normalized text (`sqlOutlineOf`), or the contents of a pair of
+ * A word or symbol of a statement's normalized text (`stripSqlLiteralsAndComments`), or the contents of a pair of
  * parentheses.
  */
 type Token = string | Token[];
@@ -28,8 +28,8 @@ const untracedBranch = /(select|,|\.) \*|\b(union|intersect|except)( all)? (\(|v
  * Traces the result columns of a statement to the expressions that they are computed from. Conditions,
  * ordering and other result columns have no part in a column's type, so they are left out.
  */
-export class SelectList {
-  /** The statement's normalized text (`sqlOutlineOf`), without the clauses that only filter or order rows. */
+export class SqlSelectListAnalyzer {
+  /** The statement's normalized text (`stripSqlLiteralsAndComments`), without the clauses that only filter or order rows. */
   readonly outline: string;
   readonly #items: Item[] = [];
   /** The columns that are named by position, as in `t (a, b)`, which is not traced. */

@@ -1,10 +1,10 @@
-import { mapSql } from '../sql-text.ts';
+import { mapSqlSegments } from '../sql-text.ts';
 
 /**
  * The type placeholders of migrations. On SQLite each portable type has its own type name, which selects its
  * decoder and gives it the right affinity. Columns with ordinary type names are therefore not converted.
  */
-export const placeholders = {
+export const columnTypePlaceholders = {
   id: {
     sqlite: 'INTEGER PRIMARY KEY AUTOINCREMENT',
     postgresql: 'BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY',
@@ -20,16 +20,19 @@ export const placeholders = {
   },
 } as const;
 
-const placeholder = new RegExp(`\\{(${Object.keys(placeholders).join('|')})\\}`, 'g');
+const placeholder = new RegExp(`\\{(${Object.keys(columnTypePlaceholders).join('|')})\\}`, 'g');
 
 /** Replaces the placeholders in the code of a statement. Strings keep their text. */
-export function expandPlaceholders(sql: string, system: 'sqlite' | 'postgresql'): string {
+export function expandTypePlaceholders(sql: string, system: 'sqlite' | 'postgresql'): string {
   const inCode = (code: string): string =>
-    code.replaceAll(placeholder, (_, name: keyof typeof placeholders) => placeholders[name][system]);
+    code.replaceAll(
+      placeholder,
+      (_, name: keyof typeof columnTypePlaceholders) => columnTypePlaceholders[name][system],
+    );
   // The body of a DO block or a function is quoted, but it is code.
   const hasBody = /^\s*(do|create\s+(or\s+replace\s+)?(function|procedure))\b/i.test(sql);
-  return mapSql(sql, inCode, (text) =>
-    hasBody && text.startsWith('$') ? `$${mapSql(text.slice(1, -1), inCode)}$` : text,
+  return mapSqlSegments(sql, inCode, (text) =>
+    hasBody && text.startsWith('$') ? `$${mapSqlSegments(text.slice(1, -1), inCode)}$` : text,
   );
 }
 
@@ -38,10 +41,10 @@ export const isTimestampText = (value: unknown): value is string =>
 
 /** Converts what SQLite has stored, by the declared type of the column. A decoder never receives NULL. */
 export const sqliteDecoders: ReadonlyMap<string, (stored: unknown) => unknown> = new Map([
-  [placeholders.timestamp.sqlite, decodeTimestamp],
-  [placeholders.boolean.sqlite, (stored: unknown) => stored !== 0],
-  [placeholders.json.sqlite, (stored: unknown) => JSON.parse(String(stored))],
-  [placeholders.bytes.sqlite, (stored: unknown) => Buffer.from(stored as Uint8Array)],
+  [columnTypePlaceholders.timestamp.sqlite, decodeTimestamp],
+  [columnTypePlaceholders.boolean.sqlite, (stored: unknown) => stored !== 0],
+  [columnTypePlaceholders.json.sqlite, (stored: unknown) => JSON.parse(String(stored))],
+  [columnTypePlaceholders.bytes.sqlite, (stored: unknown) => Buffer.from(stored as Uint8Array)],
 ]);
 
 /** SQLite's own functions write UTC without a zone, which `Date` would take for local time. */

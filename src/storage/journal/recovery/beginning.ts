@@ -1,7 +1,7 @@
 import type { Damage } from '../damage.ts';
 import { segmentFileName, snapshotFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
-import type { DiskSteps } from '../steps.ts';
+import type { DiskCoroutine } from '../steps.ts';
 import { verifySnapshot } from './snapshot.ts';
 import type { InspectedSegment } from './survey.ts';
 import { replayRecords } from './walk.ts';
@@ -30,7 +30,7 @@ export function* chooseReplayStart(
   place: JournalLocation,
   segments: readonly InspectedSegment[],
   snapshots: readonly number[],
-): DiskSteps<ReplayStart> {
+): DiskCoroutine<ReplayStart> {
   const damage: Damage[] = [];
   let beginning: ReplayStart = { kind: 'found', position: 0, chunks: undefined, damage };
   for (const position of [...snapshots].reverse()) {

@@ -1,14 +1,14 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
-import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
+import { awaitDiskOperation, type DiskCoroutine } from '../steps.ts';
 import {
-  blockBytes,
   dataViewOf,
-  frameBytes,
   frameLength,
-  frameProblem,
+  headerBlockBytes,
+  isAllZeroBytes,
   isFirstFrameOfWrite,
-  isZero,
+  journalFrameHeaderBytes,
+  validateJournalFrame,
 } from '../wire.ts';
 
 export interface ReadFramesResult {
@@ -32,8 +32,8 @@ export function* readFrames(
   file: DiskFile,
   range: { readonly first: number; readonly until: number },
   visit: RecordVisitor,
-): DiskSteps<ReadFramesResult> {
-  let offset = blockBytes;
+): DiskCoroutine<ReadFramesResult> {
+  let offset = headerBlockBytes;
   let sequence = range.first;
   let lastWrite = 0;
   let wanted: number = limits.readBytes;
@@ -47,7 +47,9 @@ export function* readFrames(
     sequence = visited.sequence;
     if (visited.end !== 'cut') return { sequence, offset, lastWrite, problem: visited.end };
     if (bytes.byteLength < wanted) {
-      const problem = isZero(bytes.subarray(visited.length)) ? undefined : 'a record that is cut off';
+      const problem = isAllZeroBytes(bytes.subarray(visited.length))
+        ? undefined
+        : 'a record that is cut off';
       return { sequence, offset, lastWrite, problem };
     }
     // The truncated frame is read again from its start, in full.
@@ -84,16 +86,16 @@ function visitFrames(
     return { sequence, length: offset, lastWrite, end, cutBytes };
   };
   while (sequence < range.until) {
-    if (offset + frameBytes > bytes.byteLength) return ended('cut', frameBytes);
+    if (offset + journalFrameHeaderBytes > bytes.byteLength) return ended('cut', journalFrameHeaderBytes);
     const length = frameLength(view, offset);
     if (length === 0) return ended(undefined);
     if (length === undefined) return ended('a record with an impossible length');
-    const end = offset + frameBytes + length;
-    if (end > bytes.byteLength) return ended('cut', frameBytes + length);
-    const problem = frameProblem(bytes, view, { offset, end, sequence });
+    const end = offset + journalFrameHeaderBytes + length;
+    if (end > bytes.byteLength) return ended('cut', journalFrameHeaderBytes + length);
+    const problem = validateJournalFrame(bytes, view, { offset, end, sequence });
     if (problem !== undefined) return ended(problem);
     if (isFirstFrameOfWrite(view, offset)) lastWrite = offset;
-    visit(bytes.subarray(offset + frameBytes, end), sequence);
+    visit(bytes.subarray(offset + journalFrameHeaderBytes, end), sequence);
     sequence++;
     offset = end;
   }

@@ -1,12 +1,12 @@
 import type { Disk, DiskFile } from '../../../foundation/host/index.ts';
 import {
   type JournalFileListing,
-  nextDamageIncident,
+  planQuarantineRotation,
   quarantineFileName,
   segmentFileName,
 } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
-import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from '../steps.ts';
+import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure, tryDiskOperation } from '../steps.ts';
 
 /** Keeps damaged bytes for inspection, where later recoveries ignore them. */
 export class JournalQuarantine {
@@ -16,12 +16,12 @@ export class JournalQuarantine {
 
   constructor(place: JournalLocation, asides: JournalFileListing['asides']) {
     this.#place = place;
-    const { turn, tooOld } = nextDamageIncident(asides);
+    const { turn, tooOld } = planQuarantineRotation(asides);
     this.#turn = turn;
     this.#tooOld = tooOld;
   }
 
-  *file(name: string): DiskSteps<void> {
+  *file(name: string): DiskCoroutine<void> {
     yield* this.#makeRoom();
     const { disk, folder } = this.#place;
     const to = `${folder}/${quarantineFileName(name, this.#turn)}`;
@@ -36,7 +36,7 @@ export class JournalQuarantine {
   *records<S extends { readonly number: number }>(
     segments: readonly S[],
     offset: number,
-  ): DiskSteps<readonly S[]> {
+  ): DiskCoroutine<readonly S[]> {
     // The first segment keeps its records before the damage.
     const gone = segments.slice(offset === 0 ? 0 : 1);
     for (const segment of [...gone].reverse()) yield* this.file(segmentFileName(segment.number));
@@ -45,7 +45,7 @@ export class JournalQuarantine {
     return gone;
   }
 
-  *#tail(name: string, offset: number): DiskSteps<void> {
+  *#tail(name: string, offset: number): DiskCoroutine<void> {
     yield* this.#makeRoom();
     const { disk, folder } = this.#place;
     const to = `${folder}/${quarantineFileName(name, this.#turn)}`;
@@ -60,7 +60,7 @@ export class JournalQuarantine {
     });
   }
 
-  *#makeRoom(): DiskSteps<void> {
+  *#makeRoom(): DiskCoroutine<void> {
     const { disk, folder } = this.#place;
     for (const name of this.#tooOld)
       yield* tryDiskOperation<void>((done) => disk.remove(`${folder}/${name}`, done));
@@ -69,7 +69,7 @@ export class JournalQuarantine {
 }
 
 /** Writes the bytes to a separate file, if the disk has space. */
-function* keep(disk: Disk, to: string, bytes: Uint8Array): DiskSteps<void> {
+function* keep(disk: Disk, to: string, bytes: Uint8Array): DiskCoroutine<void> {
   const opened = yield* tryDiskOperation<DiskFile>((done) =>
     disk.open(to, { create: true, writeThrough: true }, done),
   );

@@ -2,7 +2,7 @@ import { type Damage, describeDamage } from '../damage.ts';
 import { parseJournalFileNames, segmentFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
 import { SegmentIndex, type SegmentStart } from '../segment-index.ts';
-import { awaitDiskOperation, type DiskSteps, tryDiskOperation } from '../steps.ts';
+import { awaitDiskOperation, type DiskCoroutine, tryDiskOperation } from '../steps.ts';
 import { chooseReplayStart, type ReplayStart } from './beginning.ts';
 import { JournalQuarantine } from './quarantine.ts';
 import { makeLastWriteDurable } from './secure.ts';
@@ -13,10 +13,10 @@ import { replayRecords } from './walk.ts';
 export type RecoveryResult =
   | { readonly kind: 'damaged'; readonly message: string; readonly damage: Damage }
   | { readonly kind: 'newer'; readonly message: string }
-  | ({ readonly kind: 'recovered' } & RecoveredState);
+  | ({ readonly kind: 'recovered' } & RecoveredJournalState);
 
 /** The state of a journal after recovery. */
-export interface RecoveredState {
+export interface RecoveredJournalState {
   /** Position of the next record. */
   readonly position: number;
   /** Position of the snapshot that was replayed. */
@@ -42,14 +42,17 @@ export interface Replay {
   record(bytes: Uint8Array, position: number): void;
 }
 
-export interface RecoverOptions extends JournalLocation {
+export interface JournalRecoveryOptions extends JournalLocation {
   readonly onDamage: 'stop' | 'truncate';
   /** Called before anything is changed, so that a crash during the repair cannot hide the damage. */
   readonly report: (damage: Damage) => void;
 }
 
 /** Reads a journal's folder to its end. After damage the folder is left as if it had always ended there. */
-export function* recoverJournal(options: RecoverOptions, replay: Replay): DiskSteps<RecoveryResult> {
+export function* recoverJournal(
+  options: JournalRecoveryOptions,
+  replay: Replay,
+): DiskCoroutine<RecoveryResult> {
   const { disk, folder, onDamage, report } = options;
   const listing = parseJournalFileNames(
     yield* awaitDiskOperation<readonly string[]>((done) => disk.list(folder, done)),
@@ -117,7 +120,7 @@ type SurveyedAll =
   | { readonly kind: 'surveyed'; readonly segments: readonly InspectedSegment[] }
   | { readonly kind: 'newer'; readonly name: string };
 
-function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskSteps<SurveyedAll> {
+function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskCoroutine<SurveyedAll> {
   const segments: InspectedSegment[] = [];
   const unused: string[] = [];
   for (const number of numbers) {
@@ -132,7 +135,7 @@ function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskSte
 }
 
 /** A file that cannot be removed is ignored now, and found again by the next recovery. */
-function* discard({ disk, folder }: JournalLocation, name: string): DiskSteps<void> {
+function* discard({ disk, folder }: JournalLocation, name: string): DiskCoroutine<void> {
   yield* tryDiskOperation<void>((done) => disk.remove(`${folder}/${name}`, done));
 }
 

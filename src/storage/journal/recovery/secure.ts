@@ -1,8 +1,8 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import { segmentFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
-import { awaitDiskOperation, DiskStepFailure, type DiskSteps, tryDiskOperation } from '../steps.ts';
-import type { LastWrite } from './walk.ts';
+import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure, tryDiskOperation } from '../steps.ts';
+import type { SegmentWriteRange } from './walk.ts';
 
 /**
  * Makes the last write durable before recovery builds on it. It may be readable without being on the medium:
@@ -12,8 +12,8 @@ import type { LastWrite } from './walk.ts';
  */
 export function* makeLastWriteDurable(
   { disk, folder }: JournalLocation,
-  { number, from, to }: LastWrite,
-): DiskSteps<void> {
+  { number, from, to }: SegmentWriteRange,
+): DiskCoroutine<void> {
   const path = `${folder}/${segmentFileName(number)}`;
   const file = yield* awaitDiskOperation<DiskFile>((done) =>
     disk.open(path, { create: false, writeThrough: true }, done),

@@ -2,17 +2,20 @@ import type { DiskFile } from '../../../foundation/host/index.ts';
 import type { Damage } from '../damage.ts';
 import { snapshotFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
-import { awaitDiskOperation, DiskStepFailure, type DiskSteps } from '../steps.ts';
-import { blockBytes, readBlock } from '../wire.ts';
+import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure } from '../steps.ts';
+import { headerBlockBytes, readHeaderBlock } from '../wire.ts';
 import { type RecordVisitor, readFrames } from './frames.ts';
 
-export type SnapshotVerdict =
+export type SnapshotVerificationResult =
   | { readonly kind: 'whole'; readonly chunks: number }
   | { readonly kind: 'newer'; readonly version: number }
   | { readonly kind: 'damaged'; readonly damage: Damage };
 
 /** Verifies a whole snapshot without replaying it. */
-export function* verifySnapshot(place: JournalLocation, position: number): DiskSteps<SnapshotVerdict> {
+export function* verifySnapshot(
+  place: JournalLocation,
+  position: number,
+): DiskCoroutine<SnapshotVerificationResult> {
   const name = snapshotFileName(position);
   return yield* withFile(place, name, (file) => verifyFile(file, name, position));
 }
@@ -22,7 +25,7 @@ export function* readSnapshot(
   position: number,
   chunks: number,
   visit: RecordVisitor,
-): DiskSteps<void> {
+): DiskCoroutine<void> {
   const end = yield* withFile(place, snapshotFileName(position), (file) =>
     readFrames(file, { first: 0, until: chunks }, visit),
   );
@@ -33,14 +36,18 @@ export function* readSnapshot(
   });
 }
 
-function* verifyFile(file: DiskFile, name: string, position: number): DiskSteps<SnapshotVerdict> {
-  const damaged = (offset: number, what: string): SnapshotVerdict => ({
+function* verifyFile(
+  file: DiskFile,
+  name: string,
+  position: number,
+): DiskCoroutine<SnapshotVerificationResult> {
+  const damaged = (offset: number, what: string): SnapshotVerificationResult => ({
     kind: 'damaged',
     damage: { file: name, offset, what, where: 'snapshot', position },
   });
   const size = yield* awaitDiskOperation<number>((done) => file.size(done));
-  const header = readBlock(
-    yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, blockBytes, done)),
+  const header = readHeaderBlock(
+    yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, headerBlockBytes, done)),
     'HFsnapsh',
   );
   if (header.kind === 'newer') return header;
@@ -48,9 +55,9 @@ function* verifyFile(file: DiskFile, name: string, position: number): DiskSteps<
     return damaged(0, header.kind === 'wrong' ? header.what : 'zeros where the header should be');
   }
   if (header.one !== position) return damaged(0, `the header of a snapshot at ${header.one}`);
-  const footerAt = Math.max(0, size - blockBytes);
-  const footer = readBlock(
-    yield* awaitDiskOperation<Uint8Array>((done) => file.read(footerAt, blockBytes, done)),
+  const footerAt = Math.max(0, size - headerBlockBytes);
+  const footer = readHeaderBlock(
+    yield* awaitDiskOperation<Uint8Array>((done) => file.read(footerAt, headerBlockBytes, done)),
     'HFsnpend',
   );
   if (footer.kind !== 'block' || footer.other !== size) return damaged(footerAt, 'its end is not there');

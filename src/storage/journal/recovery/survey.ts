@@ -2,8 +2,8 @@ import type { DiskFile } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import { segmentFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
-import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
-import { blockBytes, isZero, readBlock } from '../wire.ts';
+import { awaitDiskOperation, type DiskCoroutine } from '../steps.ts';
+import { headerBlockBytes, isAllZeroBytes, readHeaderBlock } from '../wire.ts';
 
 /** A segment that has records, or is damaged where it should have some. */
 export type InspectedSegment =
@@ -17,19 +17,22 @@ export type SegmentHeaderResult =
   | { readonly kind: 'newer'; readonly number: number; readonly version: number };
 
 /** Reads the header of a segment. */
-export function* readSegmentHeader(place: JournalLocation, number: number): DiskSteps<SegmentHeaderResult> {
+export function* readSegmentHeader(
+  place: JournalLocation,
+  number: number,
+): DiskCoroutine<SegmentHeaderResult> {
   return yield* withFile(place, segmentFileName(number), (file) => surveyFile(file, number));
 }
 
-function* surveyFile(file: DiskFile, number: number): DiskSteps<SegmentHeaderResult> {
-  const bytes = yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, blockBytes, done));
-  const block = readBlock(bytes, 'HFsegmnt');
+function* surveyFile(file: DiskFile, number: number): DiskCoroutine<SegmentHeaderResult> {
+  const bytes = yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, headerBlockBytes, done));
+  const block = readHeaderBlock(bytes, 'HFsegmnt');
   switch (block.kind) {
     case 'block':
       if (block.one === number) return { kind: 'begun', number, first: block.other };
       return { kind: 'damaged', number, what: `the header of segment ${block.one}` };
     case 'zeros':
-      if (yield* isZeroFrom(file, bytes.byteLength)) return { kind: 'unused', number };
+      if (yield* isFileZeroFromOffset(file, bytes.byteLength)) return { kind: 'unused', number };
       return { kind: 'damaged', number, what: 'zeros where the header should be' };
     case 'newer':
       return { kind: 'newer', number, version: block.version };
@@ -38,11 +41,11 @@ function* surveyFile(file: DiskFile, number: number): DiskSteps<SegmentHeaderRes
   }
 }
 
-export function* isZeroFrom(file: DiskFile, offset: number): DiskSteps<boolean> {
+export function* isFileZeroFromOffset(file: DiskFile, offset: number): DiskCoroutine<boolean> {
   for (let position = offset; ; position += limits.readBytes) {
     const from = position;
     const bytes = yield* awaitDiskOperation<Uint8Array>((done) => file.read(from, limits.readBytes, done));
-    if (!isZero(bytes)) return false;
+    if (!isAllZeroBytes(bytes)) return false;
     if (bytes.byteLength < limits.readBytes) return true;
   }
 }

@@ -2,23 +2,23 @@ import type { DiskFile } from '../../../foundation/host/index.ts';
 import type { Damage } from '../damage.ts';
 import { segmentFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
-import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
-import { containsLaterWrite } from '../wire.ts';
+import { awaitDiskOperation, type DiskCoroutine } from '../steps.ts';
+import { containsLaterWriteFrame } from '../wire.ts';
 import { type ReadFramesResult, type RecordVisitor, readFrames } from './frames.ts';
-import { type InspectedSegment, isZeroFrom } from './survey.ts';
+import { type InspectedSegment, isFileZeroFromOffset } from './survey.ts';
 
 export interface ReplayResult {
   /** Position of the first missing record. */
   readonly position: number;
   /** The last write that was read; undefined when there was none. */
-  readonly lastWrite: LastWrite | undefined;
+  readonly lastWrite: SegmentWriteRange | undefined;
   readonly damage: Damage | undefined;
   /** The segments from the damaged one on. */
   readonly damaged: readonly InspectedSegment[];
 }
 
 /** The byte range of a write in a segment. */
-export interface LastWrite {
+export interface SegmentWriteRange {
   readonly number: number;
   readonly from: number;
   readonly to: number;
@@ -34,7 +34,7 @@ export function* replayRecords(
   segments: readonly InspectedSegment[],
   position: number,
   visit: RecordVisitor,
-): DiskSteps<ReplayResult> {
+): DiskCoroutine<ReplayResult> {
   const startsBy = (each: InspectedSegment): boolean => each.kind === 'begun' && each.first <= position;
   const needed = segments.slice(Math.max(0, segments.findLastIndex(startsBy)));
   const [start] = needed;
@@ -42,7 +42,7 @@ export function* replayRecords(
   const visitNew: RecordVisitor = (payload, sequence) => {
     if (sequence >= position) visit(payload, sequence);
   };
-  let lastWrite: LastWrite | undefined;
+  let lastWrite: SegmentWriteRange | undefined;
   for (const [index, segment] of needed.entries()) {
     const later = needed.slice(index + 1);
     const read = yield* readSegment(place, segment, { expected, next: later[0] }, visitNew);
@@ -63,7 +63,7 @@ function* readSegment(
   segment: InspectedSegment,
   at: { readonly expected: number; readonly next: InspectedSegment | undefined },
   visit: RecordVisitor,
-): DiskSteps<ReadFramesResult> {
+): DiskCoroutine<ReadFramesResult> {
   const { expected, next } = at;
   const unread = (problem: string): ReadFramesResult => ({
     sequence: expected,
@@ -84,7 +84,7 @@ function* readSegment(
       const missing = `records ${end.sequence} to ${until - 1} are missing`;
       return end.sequence < until ? { ...end, problem: missing } : end;
     }
-    const clean = yield* isZeroFrom(file, end.offset);
+    const clean = yield* isFileZeroFromOffset(file, end.offset);
     return clean ? end : { ...end, problem: `zeros where record ${end.sequence} should be` };
   });
 }
@@ -94,13 +94,13 @@ function* whereIs(
   segment: InspectedSegment,
   from: { readonly offset: number; readonly sequence: number },
   later: readonly InspectedSegment[],
-): DiskSteps<Damage['where']> {
+): DiskCoroutine<Damage['where']> {
   if (later.some((each) => each.kind === 'begun')) return 'middle';
   return yield* withFile(place, segmentFileName(segment.number), function* (file: DiskFile) {
     const size = yield* awaitDiskOperation<number>((done) => file.size(done));
     const rest = yield* awaitDiskOperation<Uint8Array>((done) =>
       file.read(from.offset, size - from.offset, done),
     );
-    return containsLaterWrite(rest, from.sequence) ? 'middle' : 'tail';
+    return containsLaterWriteFrame(rest, from.sequence) ? 'middle' : 'tail';
   });
 }

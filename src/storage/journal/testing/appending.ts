@@ -10,7 +10,7 @@ import {
   textRecord,
 } from './stage.ts';
 
-export async function acknowledgesInOrder(stage: JournalFixture): Promise<void> {
+export async function testAppendsAckedInOrder(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   const told: string[] = [];
   let inside = false;
@@ -39,7 +39,7 @@ export async function acknowledgesInOrder(stage: JournalFixture): Promise<void> 
   await opened.close();
 }
 
-export async function copiesRecordBytes(stage: JournalFixture): Promise<void> {
+export async function testAppendCopiesRecordBytes(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   const bytes = textRecord('before');
   let durable = false;
@@ -54,7 +54,7 @@ export async function copiesRecordBytes(stage: JournalFixture): Promise<void> {
   await opened.close();
 }
 
-export async function groupsAppendsOfOneTurn(stage: JournalFixture): Promise<void> {
+export async function testSameTickAppendsBatched(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { segmentBytes: 1024 * 1024 });
   await opened.append(...recordLabels(0, 100).map((label) => textRecord(label)));
   const sizes = (): number[] =>
@@ -72,7 +72,7 @@ export async function groupsAppendsOfOneTurn(stage: JournalFixture): Promise<voi
   await opened.close();
 }
 
-export async function acceptsAllRecordSizes(stage: JournalFixture): Promise<void> {
+export async function testAllRecordSizesAccepted(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage, { segmentBytes: 24 * 1024 * 1024 });
   const prng = new Prng(7);
   const lengths = [1, 2, 3, 4095, 4096, 1_000_000, 1_048_576, 1_048_577, 3_000_000];
@@ -90,7 +90,7 @@ export async function acceptsAllRecordSizes(stage: JournalFixture): Promise<void
   await opened.close();
 }
 
-export async function replaysAcrossSegments(stage: JournalFixture): Promise<void> {
+export async function testReplayAcrossSegments(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   for (const label of recordLabels(0, 200)) await opened.append(textRecord(label, 300));
   expect(opened.counted('segment')).toBe(16);
@@ -102,7 +102,7 @@ export async function replaysAcrossSegments(stage: JournalFixture): Promise<void
   await opened.close();
 }
 
-export async function storesOversizedRecord(stage: JournalFixture): Promise<void> {
+export async function testOversizedRecordStored(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   await opened.append(textRecord('small'));
   await opened.append(textRecord('large', 100_000));
@@ -113,7 +113,7 @@ export async function storesOversizedRecord(stage: JournalFixture): Promise<void
   await opened.close();
 }
 
-export async function refusesWhenQueueIsFull(stage: JournalFixture): Promise<void> {
+export async function testFullQueueRejectsAppends(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { segmentBytes: 64 * 1024 * 1024 });
   const megabyte = textRecord('x', 1024 * 1024);
   let accepted = 0;
@@ -127,7 +127,7 @@ export async function refusesWhenQueueIsFull(stage: JournalFixture): Promise<voi
   await opened.close();
 }
 
-export async function continuesAfterRestart(stage: JournalFixture): Promise<void> {
+export async function testJournalResumesAfterRestart(stage: JournalFixture): Promise<void> {
   let written = 0;
   for (let life = 0; life < 5; life++) {
     const opened = await openTestJournal(stage);

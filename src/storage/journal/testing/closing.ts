@@ -9,7 +9,7 @@ import {
   tryOpenJournal,
 } from './stage.ts';
 
-export async function flushesQueuedRecords(stage: JournalFixture): Promise<void> {
+export async function testCloseFlushesQueuedRecords(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage, { segmentBytes: 65_536 });
   const told: string[] = [];
   for (const label of recordLabels(0, 20)) opened.journal.append(textRecord(label), () => told.push(label));
@@ -20,7 +20,7 @@ export async function flushesQueuedRecords(stage: JournalFixture): Promise<void>
   await opened.close();
 }
 
-export async function refusesAfterClose(stage: JournalFixture): Promise<void> {
+export async function testClosedJournalRejectsWrites(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage);
   const closed = opened.close();
   expect(opened.journal.append(textRecord('late'), () => {})).toBe(false);
@@ -35,7 +35,7 @@ export async function refusesAfterClose(stage: JournalFixture): Promise<void> {
   expect(opened.journal.refusing).toBe('stopped');
 }
 
-export async function abortsSnapshotOnClose(stage: JournalFixture): Promise<void> {
+export async function testCloseAbortsSnapshot(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   await opened.append(textRecord('kept'));
   const endless = opened.journal.snapshot(
@@ -51,7 +51,7 @@ export async function abortsSnapshotOnClose(stage: JournalFixture): Promise<void
   await opened.close();
 }
 
-export async function releasesFolderLock(stage: JournalFixture): Promise<void> {
+export async function testCloseReleasesFolderLock(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage);
   await opened.append(textRecord('mine'));
   const { outcome } = await tryOpenJournal(stage);

@@ -34,7 +34,7 @@ async function fill(stage: JournalFixture, from: number, to: number, together = 
   await opened.close();
 }
 
-export async function describesDamage(stage: JournalFixture): Promise<void> {
+export async function testJournalDamageIsDescribed(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
   await damageFile(stage, segmentName(1), offsetOf(2) + 50);
   const { outcome } = await tryOpenJournal(stage);
@@ -51,7 +51,7 @@ export async function describesDamage(stage: JournalFixture): Promise<void> {
   );
 }
 
-export async function distinguishesTailDamage(stage: JournalFixture): Promise<void> {
+export async function testTailDamageIsDistinguished(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 4);
   // The first of these records gets its own write, and the others share one.
   await fill(stage, 4, 8, true);
@@ -70,7 +70,7 @@ export async function distinguishesTailDamage(stage: JournalFixture): Promise<vo
   });
 }
 
-export async function detectsCorruptionAtEveryByte(stage: JournalFixture): Promise<void> {
+export async function testEveryCorruptByteDetected(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
   const bytes = await readJournalFile(stage, segmentName(1));
   for (let offset = offsetOf(1); offset < offsetOf(2); offset += stage.byteStep) {
@@ -89,7 +89,7 @@ export async function detectsCorruptionAtEveryByte(stage: JournalFixture): Promi
   expect((await detectJournalDamage(stage)).what).toBe('record 0 where 1 should be');
 }
 
-export async function truncatesDamagedRecords(stage: JournalFixture): Promise<void> {
+export async function testDamagedRecordsTruncated(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
   await damageFile(stage, segmentName(1), offsetOf(3) + 20);
   const damaged = await readJournalFile(stage, segmentName(1));
@@ -109,7 +109,7 @@ export async function truncatesDamagedRecords(stage: JournalFixture): Promise<vo
   await opened.close();
 }
 
-export async function quarantinesLaterSegments(stage: JournalFixture): Promise<void> {
+export async function testLaterSegmentsQuarantined(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 30);
   expect((await listJournalFiles(stage, '.segment')).length).toBeGreaterThanOrEqual(4);
   await damageFile(stage, segmentName(2), offsetOf(2) + 20);
@@ -131,7 +131,7 @@ export async function quarantinesLaterSegments(stage: JournalFixture): Promise<v
   await opened.close();
 }
 
-export async function detectsCorruptHeaders(stage: JournalFixture): Promise<void> {
+export async function testCorruptHeadersDetected(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
   const bytes = await readJournalFile(stage, segmentName(2));
@@ -160,7 +160,7 @@ export async function detectsCorruptHeaders(stage: JournalFixture): Promise<void
   await opened.close();
 }
 
-export async function reportsMissingSegment(stage: JournalFixture): Promise<void> {
+export async function testMissingSegmentReported(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 30);
   const { disk } = stage.host;
   const path = `${stage.folder}/journal/${segmentName(2)}`;
@@ -176,7 +176,7 @@ export async function reportsMissingSegment(stage: JournalFixture): Promise<void
   await next.close();
 }
 
-export async function ignoresTrailingGarbage(stage: JournalFixture): Promise<void> {
+export async function testTrailingGarbageIgnored(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
   // The damage is after the records of the first segment, in zeros that are never read.
@@ -191,7 +191,7 @@ export async function ignoresTrailingGarbage(stage: JournalFixture): Promise<voi
   expect(damage.what).toBe('zeros where record 6 should be');
 }
 
-export async function keepsRecentQuarantines(stage: JournalFixture): Promise<void> {
+export async function testRecentQuarantineFilesKept(stage: JournalFixture): Promise<void> {
   for (let time = 1; time <= 6; time++) {
     await fill(stage, 0, 1);
     const segments = (await listJournalFiles(stage, '.segment')).filter((each) =>
@@ -207,7 +207,7 @@ export async function keepsRecentQuarantines(stage: JournalFixture): Promise<voi
   expect(turns.sort()).toEqual(['3', '4', '5', '6']);
 }
 
-export async function refusesNewerFormat(stage: JournalFixture): Promise<void> {
+export async function testNewerJournalFormatRejected(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 1);
   const header = (await readJournalFile(stage, segmentName(1))).slice(0, headerBytes);
   const view = new DataView(header.buffer);
@@ -222,7 +222,7 @@ export async function refusesNewerFormat(stage: JournalFixture): Promise<void> {
   }
 }
 
-export async function survivesDamageBeforeSnapshot(stage: JournalFixture): Promise<void> {
+export async function testDamageBeforeSnapshotSurvived(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
   await opened.snapshot(textRecord('six'));

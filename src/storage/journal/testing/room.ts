@@ -8,7 +8,7 @@ import {
   textRecord,
 } from './stage.ts';
 
-export async function refusesAppendsOnFullDisk(stage: JournalFixture): Promise<void> {
+export async function testFullDiskRejectsAppends(stage: JournalFixture): Promise<void> {
   const { faults } = stage.host;
   const first = await openTestJournal(stage);
   await first.append(textRecord('r0'));
@@ -32,7 +32,7 @@ export async function refusesAppendsOnFullDisk(stage: JournalFixture): Promise<v
   await last.close();
 }
 
-export async function delaysAcceptedRecords(stage: JournalFixture): Promise<void> {
+export async function testFullDiskDelaysRecords(stage: JournalFixture): Promise<void> {
   const { faults } = stage.host;
   const opened = await openTestJournal(stage, { segmentBytes: 65_536 });
   const told: string[] = [];
@@ -55,7 +55,7 @@ export async function delaysAcceptedRecords(stage: JournalFixture): Promise<void
   await next.close();
 }
 
-export async function abortsSnapshotOnFullDisk(stage: JournalFixture): Promise<void> {
+export async function testFullDiskAbortsSnapshot(stage: JournalFixture): Promise<void> {
   const { faults } = stage.host;
   let opened = await openTestJournal(stage);
   await opened.append(textRecord('r0'));

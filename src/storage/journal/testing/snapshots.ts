@@ -15,7 +15,7 @@ import {
   withFile,
 } from './stage.ts';
 
-export async function replacesEarlierRecords(stage: JournalFixture): Promise<void> {
+export async function testSnapshotReplacesRecords(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   for (const label of recordLabels(0, 100)) await opened.append(textRecord(label, 200));
   expect((await listJournalFiles(stage, '.segment')).length).toBeGreaterThan(5);
@@ -43,7 +43,7 @@ export async function replacesEarlierRecords(stage: JournalFixture): Promise<voi
   await opened.close();
 }
 
-export async function allowsConcurrentAppends(stage: JournalFixture): Promise<void> {
+export async function testAppendsDuringSnapshot(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { segmentBytes: 65_536 });
   await opened.append(textRecord('r0'));
   let position = 1;
@@ -76,7 +76,7 @@ export async function allowsConcurrentAppends(stage: JournalFixture): Promise<vo
   await next.close();
 }
 
-export async function acceptsAllSnapshotSizes(stage: JournalFixture): Promise<void> {
+export async function testAllSnapshotSizesAccepted(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   expect(await opened.snapshot()).toMatchObject({ ok: true, position: 0 });
   await opened.close();
@@ -96,7 +96,7 @@ export async function acceptsAllSnapshotSizes(stage: JournalFixture): Promise<vo
   await opened.close();
 }
 
-export async function runsOneSnapshotAtATime(stage: JournalFixture): Promise<void> {
+export async function testOneSnapshotAtATime(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage);
   let ended = 0;
   const take = (): boolean =>
@@ -111,7 +111,7 @@ export async function runsOneSnapshotAtATime(stage: JournalFixture): Promise<voi
   await opened.close();
 }
 
-export async function countsBytesSinceSnapshot(stage: JournalFixture): Promise<void> {
+export async function testBytesSinceSnapshotCounted(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   expect(opened.journal.bytesSinceSnapshot).toBe(0);
   await opened.append(textRecord('x', 100), textRecord('x', 20));
@@ -142,7 +142,7 @@ async function prepare(stage: JournalFixture, olderSnapshots: 0 | 1): Promise<vo
 
 const newest = '0000000000000040.snapshot';
 
-export async function fallsBackToOlderSnapshot(stage: JournalFixture): Promise<void> {
+export async function testFallbackToOlderSnapshot(stage: JournalFixture): Promise<void> {
   await prepare(stage, 1);
   expect((await listJournalFiles(stage, '.snapshot')).length).toBe(2);
   await damageFile(stage, newest, 45);
@@ -161,7 +161,7 @@ export async function fallsBackToOlderSnapshot(stage: JournalFixture): Promise<v
   await next.close();
 }
 
-export async function fallsBackToFullReplay(stage: JournalFixture): Promise<void> {
+export async function testFallbackToFullReplay(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { olderSnapshots: 1 });
   for (const label of recordLabels(0, 60)) await opened.append(textRecord(label, 200));
   await opened.snapshot(textRecord('all'));
@@ -174,7 +174,7 @@ export async function fallsBackToFullReplay(stage: JournalFixture): Promise<void
 }
 
 /** The snapshot holds data that no record does, like a state received from a peer. */
-export async function keepsSnapshotAtPositionZero(stage: JournalFixture): Promise<void> {
+export async function testSnapshotAtPositionZeroKept(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   await opened.snapshot(textRecord('sent'));
   for (const label of recordLabels(0, 5)) await opened.append(textRecord(label));
@@ -192,7 +192,7 @@ export async function keepsSnapshotAtPositionZero(stage: JournalFixture): Promis
   }
 }
 
-export async function failsWithoutFallback(stage: JournalFixture): Promise<void> {
+export async function testDamagedOnlySnapshotFails(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
   await damageFile(stage, newest, 45);
   // Truncating would discard all data, which the journal must not decide by itself.
@@ -209,7 +209,7 @@ export async function failsWithoutFallback(stage: JournalFixture): Promise<void>
   expect(message).toContain('Restore the folder from a backup or a replica, or move it away');
 }
 
-export async function detectsAnyCorruption(stage: JournalFixture): Promise<void> {
+export async function testSnapshotCorruptionDetected(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { olderSnapshots: 1 });
   await opened.append(textRecord('r0'));
   await opened.snapshot(textRecord('chunk'), textRecord('other'));
@@ -239,7 +239,7 @@ export async function detectsAnyCorruption(stage: JournalFixture): Promise<void>
   await next.close();
 }
 
-export async function failsOnMissingSnapshot(stage: JournalFixture): Promise<void> {
+export async function testMissingSnapshotFailsOpen(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
   const { disk } = stage.host;
   await expectDiskSuccess<void>(stage, (done) => disk.remove(`${stage.folder}/journal/${newest}`, done));
@@ -250,7 +250,7 @@ export async function failsOnMissingSnapshot(stage: JournalFixture): Promise<voi
   }
 }
 
-export async function removesTemporaryFiles(stage: JournalFixture): Promise<void> {
+export async function testTemporaryFilesRemoved(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
   await damageFile(stage, '0000000000000060.snapshot.tmp', 0, textRecord('half of it'));
   const opened = await openTestJournal(stage);

@@ -10,7 +10,7 @@ import type {
 type Operation = 'open' | 'write' | 'syncDirectory';
 
 /** A disk that counts open files and operations, and fails selected operations. */
-export class WatchedDisk implements Disk {
+export class InstrumentedDisk implements Disk {
   readonly #disk: Disk;
   /** Operations of these kinds fail with the given error until the entry is removed. */
   failing: Partial<Record<Operation, DiskFailure['kind']>> = {};

@@ -4,7 +4,7 @@ import { collectChunks } from '../testing/core-disk.ts';
 import { parseEntry } from '../testing/entries.ts';
 import { ListStateMachine } from '../testing/list-machine.ts';
 import { commandEntry } from '../wire.ts';
-import { AppliedState } from './applied-state.ts';
+import { AppliedStateMachine } from './applied-state.ts';
 import type { LogEntry } from './entry.ts';
 import { InMemoryLog } from './log.ts';
 
@@ -17,7 +17,7 @@ function logOf(...entries: readonly LogEntry[]): InMemoryLog {
 const request = (text: string, name: string): LogEntry => commandEntry(1, Buffer.from(text), name);
 
 /** Applies the log up to `commit` and returns the result that each proposer receives. */
-function advanced(applied: AppliedState, log: InMemoryLog, commit = log.lastIndex): string[] {
+function advanced(applied: AppliedStateMachine, log: InMemoryLog, commit = log.lastIndex): string[] {
   const told: string[] = [];
   applied.advance(log, commit, (at, { index, result }) =>
     told.push(`${at === index ? at : `${at} as ${index}`}:${Buffer.from(result)}`),
@@ -32,7 +32,7 @@ describe('AppliedState', () => {
     const watch = (index: number, term: number, command: Uint8Array | undefined): void => {
       watched.push(`${term}/${index} ${command && Buffer.from(command)}`);
     };
-    const applied = new AppliedState(list, 10, watch);
+    const applied = new AppliedStateMachine(list, 10, watch);
     const log = logOf(parseEntry('1'), parseEntry('1a'), parseEntry('2b'), parseEntry('2c'));
     expect(advanced(applied, log, 2)).toEqual(['1:', '2:0']);
     expect(advanced(applied, log, 2)).toEqual([]);
@@ -44,7 +44,7 @@ describe('AppliedState', () => {
 
   it('applies a duplicate request once and returns the first result', () => {
     const list = new ListStateMachine();
-    const applied = new AppliedState(list, 10, undefined);
+    const applied = new AppliedStateMachine(list, 10, undefined);
     const log = logOf(request('a', 'q1'), request('b', 'q2'), request('a', 'q1'));
     expect(advanced(applied, log)).toEqual(['1:0', '2:1', '3 as 1:0']);
     expect(list.texts).toEqual(['a', 'b']);
@@ -52,17 +52,17 @@ describe('AppliedState', () => {
 
   it('does not deduplicate commands without a request id', () => {
     const list = new ListStateMachine();
-    advanced(new AppliedState(list, 10, undefined), logOf(parseEntry('1a'), parseEntry('1a')));
+    advanced(new AppliedStateMachine(list, 10, undefined), logOf(parseEntry('1a'), parseEntry('1a')));
     expect(list.texts).toEqual(['a', 'a']);
   });
 
   it('restores the state and the deduplication table from a snapshot', () => {
-    const applied = new AppliedState(new ListStateMachine(), 10, undefined);
+    const applied = new AppliedStateMachine(new ListStateMachine(), 10, undefined);
     const log = logOf(request('a', 'q1'), request('a', 'q1'));
     advanced(applied, log, 1);
     const { state, requests } = applied.snapshot();
     const list = new ListStateMachine();
-    const again = new AppliedState(list, 10, undefined);
+    const again = new AppliedStateMachine(list, 10, undefined);
     again.restore(1, { state: collectChunks(state), requests: collectChunks(requests) });
     expect(again.index).toBe(1);
     expect(advanced(again, log)).toEqual(['2 as 1:0']);
@@ -72,7 +72,7 @@ describe('AppliedState', () => {
   it('throws when a result exceeds 64 KiB', () => {
     const list = new ListStateMachine();
     list.apply = () => new Uint8Array(limits.resultBytesMax + 1);
-    const applied = new AppliedState(list, 10, undefined);
+    const applied = new AppliedStateMachine(list, 10, undefined);
     expect(() => advanced(applied, logOf(parseEntry('1a')))).toThrow('a result is at most 64 KiB long');
   });
 });

@@ -8,7 +8,7 @@ import { type AppliedCommand, DeduplicationTable } from './requests.ts';
 export type WatchApplied = (index: number, term: number, command: Uint8Array | undefined) => void;
 
 /** The state in a snapshot: chunks for the state machine, and for the deduplication table. */
-export interface StateChunks {
+export interface SnapshotStateChunks {
   readonly state: readonly Uint8Array[];
   readonly requests: readonly Uint8Array[];
 }
@@ -25,7 +25,7 @@ const empty = new Uint8Array(0);
  * and in order, so that no two replicas ever apply different ones at an index (Raft, 5.4.3: State Machine
  * Safety). The state and the index change in one step.
  */
-export class AppliedState {
+export class AppliedStateMachine {
   readonly #machine: StateMachine;
   readonly #requests: DeduplicationTable;
   readonly #watch: WatchApplied | undefined;
@@ -66,7 +66,7 @@ export class AppliedState {
     return { state: this.#machine.snapshot(), requests: this.#requests.snapshot() };
   }
 
-  restore(index: number, chunks: StateChunks): void {
+  restore(index: number, chunks: SnapshotStateChunks): void {
     this.#requests.restore(chunks.requests);
     this.#machine.restore(chunks.state);
     this.#index = index;

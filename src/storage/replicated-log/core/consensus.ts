@@ -4,11 +4,11 @@ import type { Election, RequestVote } from './election.ts';
 import type { LogPosition, Member } from './entry.ts';
 import type { Change, ElectionCause, Proposal, ReceivedSnapshot, RequestToken } from './events.ts';
 import { type AppendMessage, handleAppend } from './follower.ts';
-import { LeaderTerm, type LeaderTermOptions } from './leader-term.ts';
+import { RaftLeaderRole, type RaftLeaderRoleOptions } from './leader-term.ts';
 
 export type RaftRole = 'follower' | 'candidate' | 'leader';
 
-export interface ConsensusOptions extends LeaderTermOptions {
+export interface ConsensusOptions extends RaftLeaderRoleOptions {
   readonly election: Election;
   /** A replica whose log is behind this position must not lead; see `recovery.ts`. */
   readonly floor: () => LogPosition | undefined;
@@ -23,7 +23,7 @@ export class RaftRoleMachine {
   /** A candidate begins with a pre-vote. */
   #role: RaftRole = 'follower';
   #isPreVote = false;
-  #lead: LeaderTerm | undefined;
+  #lead: RaftLeaderRole | undefined;
   #leader: Member | undefined;
   #contactMs = Number.NEGATIVE_INFINITY;
   /** Whether the link to the leader has broken since its last message. */
@@ -42,7 +42,7 @@ export class RaftRoleMachine {
     return this.#role;
   }
 
-  get lead(): LeaderTerm | undefined {
+  get lead(): RaftLeaderRole | undefined {
     return this.#lead;
   }
 
@@ -294,7 +294,7 @@ export class RaftRoleMachine {
     this.#leader = state.membership.seatOf(state.id);
     election.settle();
     election.stop();
-    this.#lead = new LeaderTerm(this.#options, this.#refusing);
+    this.#lead = new RaftLeaderRole(this.#options, this.#refusing);
     outbox.report({ type: 'leader', term: state.term, id: state.id });
     this.#lead.flush();
   }

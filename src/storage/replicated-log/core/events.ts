@@ -1,7 +1,7 @@
 import type { SnapshotHead } from '../records.ts';
-import type { StateChunks } from './applied-state.ts';
+import type { SnapshotStateChunks } from './applied-state.ts';
 import type { Member } from './entry.ts';
-import type { DiskCondition } from './recovery.ts';
+import type { DiskIntegrityState } from './recovery.ts';
 
 /** An opaque token for a request. The core returns it with the response. */
 export type RequestToken = unknown;
@@ -18,11 +18,11 @@ export interface ReceivedSnapshot {
   /** The leader's term. */
   readonly term: number;
   readonly head: SnapshotHead;
-  readonly chunks: StateChunks;
+  readonly chunks: SnapshotStateChunks;
 }
 
 export type ReplicaEvent = { readonly nowMs: number } & (
-  | { readonly type: 'start'; readonly condition: DiskCondition }
+  | { readonly type: 'start'; readonly condition: DiskIntegrityState }
   /** The time given by `wakeAtMs` has come. */
   | { readonly type: 'wake' }
   /** The end of an event-loop turn in which a command was proposed. */

@@ -1,24 +1,24 @@
 import { type LogBuffers, limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
-import type { AppliedState } from './applied-state.ts';
+import type { AppliedStateMachine } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { Change, Proposal, RequestToken } from './events.ts';
 import { LeaderReplication } from './leadership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
-import type { EffectOutbox } from './outbox.ts';
+import type { ReplicaEffectBuffer } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 import { MembershipChanger } from './reconfiguration.ts';
 
-export interface LeaderTermOptions {
+export interface RaftLeaderRoleOptions {
   readonly state: PersistentState;
-  readonly applied: AppliedState;
-  readonly outbox: EffectOutbox;
+  readonly applied: AppliedStateMachine;
+  readonly outbox: ReplicaEffectBuffer;
   readonly buffers: LogBuffers;
 }
 
 /** One term as leader: it handles proposals, reads and membership changes until it steps down. */
-export class LeaderTerm {
-  readonly #options: LeaderTermOptions;
+export class RaftLeaderRole {
+  readonly #options: RaftLeaderRoleOptions;
   readonly #leadership: LeaderReplication;
   readonly #handover: LeadershipTransfer;
   readonly #reconfiguration: MembershipChanger;
@@ -26,7 +26,7 @@ export class LeaderTerm {
   #checkAtMs: number;
   #refusing: 'full' | 'busy' | undefined;
 
-  constructor(options: LeaderTermOptions, refusing: 'full' | 'busy' | undefined) {
+  constructor(options: RaftLeaderRoleOptions, refusing: 'full' | 'busy' | undefined) {
     const { state, outbox } = options;
     this.#options = options;
     this.#refusing = refusing;

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import type { Seat } from './entry.ts';
 import type { Proposal } from './events.ts';
 import type { LeaderReplication } from './leadership.ts';
-import type { EffectOutbox } from './outbox.ts';
+import type { ReplicaEffectBuffer } from './outbox.ts';
 
 /**
  * Leadership transfer (thesis, 3.10): to the voter with the highest id once it has kept up for some seconds,
@@ -10,7 +10,7 @@ import type { EffectOutbox } from './outbox.ts';
  */
 export class LeadershipTransfer {
   readonly #leadership: LeaderReplication;
-  readonly #outbox: EffectOutbox;
+  readonly #outbox: ReplicaEffectBuffer;
   readonly #term: number;
   #to: Seat | undefined;
   #isRequested = false;
@@ -21,7 +21,7 @@ export class LeadershipTransfer {
   /** Replicas that did not complete a transfer. Others are tried before them. */
   readonly #failedTargets = new Set<number>();
 
-  constructor(leadership: LeaderReplication, outbox: EffectOutbox) {
+  constructor(leadership: LeaderReplication, outbox: ReplicaEffectBuffer) {
     this.#leadership = leadership;
     this.#outbox = outbox;
     this.#term = leadership.term;

@@ -1,8 +1,8 @@
 import { type LogBuffers, limits } from '../limits.ts';
-import { commandEntry, emptyEntry, membersEntry } from '../wire.ts';
+import { commandEntry, emptyEntry, membershipLogEntry } from '../wire.ts';
 import type { Member, Seat } from './entry.ts';
 import type { Proposal, RequestToken } from './events.ts';
-import type { EffectOutbox } from './outbox.ts';
+import type { ReplicaEffectBuffer } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 import { FollowerProgress } from './progress.ts';
 
@@ -17,7 +17,7 @@ interface Read {
 
 export interface LeaderReplicationOptions {
   readonly state: PersistentState;
-  readonly outbox: EffectOutbox;
+  readonly outbox: ReplicaEffectBuffer;
   readonly buffers: LogBuffers;
 }
 
@@ -89,7 +89,7 @@ export class LeaderReplication {
   }
 
   changeSeats(seats: readonly Seat[]): void {
-    this.#options.state.add(membersEntry(this.term, seats));
+    this.#options.state.add(membershipLogEntry(this.term, seats));
     this.#trackMembers();
   }
 

@@ -3,7 +3,7 @@
  * this count, its mark, in every message. A replica that restarts with a lower mark than its peers remember
  * has a new or restored disk, and has lost votes or entries.
  */
-export class PeerDurableCounts {
+export class PeerDurableWriteCounts {
   readonly #marks = new Map<number, number>();
   #isChanged = false;
 

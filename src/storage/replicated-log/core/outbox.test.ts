@@ -3,13 +3,13 @@ import { limits } from '../limits.ts';
 import { decodeMessage } from '../messages.ts';
 import { votersWithIds } from '../testing/entries.ts';
 import type { Seat } from './entry.ts';
-import { EffectOutbox } from './outbox.ts';
+import { ReplicaEffectBuffer } from './outbox.ts';
 import { PersistentState } from './persistent-state.ts';
 
 const [r1] = votersWithIds(1) as [Seat];
 
 function fresh() {
-  const outbox = new EffectOutbox();
+  const outbox = new ReplicaEffectBuffer();
   const state = new PersistentState({
     id: 2,
     seats: votersWithIds(1, 2),

@@ -6,7 +6,7 @@ import type { ReplicaEffect, Report } from './events.ts';
 import type { PersistentState } from './persistent-state.ts';
 
 /** Collects the effects of one step in order, and holds the time of that step. */
-export class EffectOutbox {
+export class ReplicaEffectBuffer {
   nowMs = 0;
   /** The addresses of the connected peers. */
   readonly linked = new Set<string>();

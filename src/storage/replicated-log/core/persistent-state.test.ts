@@ -3,7 +3,7 @@ import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { decodeRecord, type LogRecord } from '../records.ts';
 import { formatEntry, formatLog, parseEntries, parseEntry, votersWithIds } from '../testing/entries.ts';
-import { membersEntry } from '../wire.ts';
+import { membershipLogEntry } from '../wire.ts';
 import { PersistentState } from './persistent-state.ts';
 
 /** Returns a new state and the records that it appends to its journal. */
@@ -42,7 +42,7 @@ describe('PersistentState', () => {
           state.truncate(base.index + 1 + prng.below(last.index - base.index));
           // Truncated entries leave the disk only when a leader's entries overwrite them.
           state.add(parseEntry(`${last.term + 1}`));
-        } else if (die === 2) state.add(membersEntry(last.term, votersWithIds(1, prng.below(9) + 2)));
+        } else if (die === 2) state.add(membershipLogEntry(last.term, votersWithIds(1, prng.below(9) + 2)));
         else if (die === 3) state.marks.hear(2 + prng.below(2), prng.below(100));
         else add(state, `${last.term}c${step}`);
         if (prng.chance(0.5)) state.write();
@@ -132,7 +132,7 @@ describe('a snapshot of the persistent state', () => {
   it('a snapshot describes the state at an index and counts promises that are not yet durable', () => {
     const { state } = fresh();
     add(state, '1 1x');
-    state.add(membersEntry(1, votersWithIds(1, 2)));
+    state.add(membershipLogEntry(1, votersWithIds(1, 2)));
     state.vote({ term: 2, vote: 3 });
     state.write();
     state.marks.hear(2, 5);

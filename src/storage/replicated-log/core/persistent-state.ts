@@ -3,7 +3,7 @@ import { encodeRecord, type LogRecord, type SnapshotHead } from '../records.ts';
 import type { TermAndVote } from './ballot.ts';
 import type { LogEntry, LogPosition, Seat } from './entry.ts';
 import { InMemoryLog } from './log.ts';
-import { PeerDurableCounts } from './marks.ts';
+import { PeerDurableWriteCounts } from './marks.ts';
 import { RaftMembership } from './membership.ts';
 
 export interface PersistentStateOptions {
@@ -23,7 +23,7 @@ export class PersistentState {
   readonly id: number;
   readonly log = new InMemoryLog();
   readonly membership: RaftMembership;
-  marks = new PeerDurableCounts();
+  marks = new PeerDurableWriteCounts();
   readonly #options: PersistentStateOptions;
   #ballot: TermAndVote = { term: 0, vote: undefined };
   #owner: number | undefined;
@@ -167,7 +167,7 @@ export class PersistentState {
     this.#owner = head.id;
     this.#ballot = head.ballot;
     this.#mark = head.mark;
-    this.marks = new PeerDurableCounts(head.marks);
+    this.marks = new PeerDurableWriteCounts(head.marks);
     this.reset(head.base, head.seats);
   }
 
@@ -181,7 +181,7 @@ export class PersistentState {
         this.#mark++;
         break;
       case 'marks':
-        this.marks = new PeerDurableCounts(record.marks);
+        this.marks = new PeerDurableWriteCounts(record.marks);
         this.#mark = Math.max(this.#mark, record.marks.get(this.id) ?? 0);
         break;
       case 'entries':

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import { isMemberId, type Seat } from './entry.ts';
 import type { Change, ChangeResult, RequestToken } from './events.ts';
 import type { LeaderReplication } from './leadership.ts';
-import type { EffectOutbox } from './outbox.ts';
+import type { ReplicaEffectBuffer } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 
 /**
@@ -13,10 +13,10 @@ import type { PersistentState } from './persistent-state.ts';
 export class MembershipChanger {
   readonly #state: PersistentState;
   readonly #leadership: LeaderReplication;
-  readonly #outbox: EffectOutbox;
+  readonly #outbox: ReplicaEffectBuffer;
   #pending: { readonly requester: RequestToken; readonly change: Change } | undefined;
 
-  constructor(state: PersistentState, leadership: LeaderReplication, outbox: EffectOutbox) {
+  constructor(state: PersistentState, leadership: LeaderReplication, outbox: ReplicaEffectBuffer) {
     this.#state = state;
     this.#leadership = leadership;
     this.#outbox = outbox;

@@ -9,9 +9,9 @@ export type RecoveryResponse = Extract<RaftMessage, { kind: 'recalled' }>;
  * `doubted`: the disk is damaged, or has the recovery marker of an earlier incarnation. `blank`: the disk is
  * empty. `whole`: all writes are present.
  */
-export type DiskCondition = 'whole' | 'doubted' | 'blank';
+export type DiskIntegrityState = 'whole' | 'doubted' | 'blank';
 
-export type RecoveryVerdict =
+export type ReplicaRecoveryStatus =
   | 'waiting'
   /** The disk has lost votes or entries. That must be recorded before the replica makes new ones. */
   | 'forgotten'
@@ -37,7 +37,7 @@ export class ReplicaRecovery {
   readonly #timeoutMs: number;
   /** Responses by address, because a responder may be unknown to this disk. */
   readonly #responses = new Map<string, RecoveryResponse>();
-  #condition: DiskCondition;
+  #condition: DiskIntegrityState;
   #sinceMs = 0;
   #requestAtMs = 0;
   /** When the responses were last evaluated. */
@@ -47,7 +47,7 @@ export class ReplicaRecovery {
   #isBeingNoted = false;
   #isOver = false;
 
-  constructor(state: PersistentState, condition: DiskCondition, timeoutMs: number) {
+  constructor(state: PersistentState, condition: DiskIntegrityState, timeoutMs: number) {
     this.#state = state;
     this.#condition = condition;
     this.#timeoutMs = timeoutMs;
@@ -63,7 +63,7 @@ export class ReplicaRecovery {
     return !this.#isOver;
   }
 
-  get condition(): DiskCondition {
+  get condition(): DiskIntegrityState {
     return this.#condition;
   }
 
@@ -107,7 +107,7 @@ export class ReplicaRecovery {
     this.#isBeingNoted = false;
   }
 
-  judge(nowMs: number): RecoveryVerdict {
+  judge(nowMs: number): ReplicaRecoveryStatus {
     this.#judgedMs = nowMs;
     if (this.#isOver) return 'done';
     if (this.#isBeingNoted) return 'waiting';

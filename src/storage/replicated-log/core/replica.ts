@@ -2,14 +2,14 @@ import { type Core, MalformedBytes, Prng } from '../../../foundation/std/index.t
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
 import { decodeMessage } from '../messages.ts';
-import { AppliedState, type WatchApplied } from './applied-state.ts';
+import { AppliedStateMachine, type WatchApplied } from './applied-state.ts';
 import { type RaftRole, RaftRoleMachine } from './consensus.ts';
 import { Election } from './election.ts';
 import type { Member, Seat } from './entry.ts';
 import type { ReplicaEffect, ReplicaEvent } from './events.ts';
-import { EffectOutbox } from './outbox.ts';
+import { ReplicaEffectBuffer } from './outbox.ts';
 import { PersistentState } from './persistent-state.ts';
-import { type DiskCondition, ReplicaRecovery } from './recovery.ts';
+import { type DiskIntegrityState, ReplicaRecovery } from './recovery.ts';
 
 export interface ReplicaOptions {
   readonly id: number;
@@ -35,9 +35,9 @@ export interface ReplicaOptions {
  */
 export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   readonly state: PersistentState;
-  readonly applied: AppliedState;
+  readonly applied: AppliedStateMachine;
   readonly #options: ReplicaOptions;
-  readonly #outbox = new EffectOutbox();
+  readonly #outbox = new ReplicaEffectBuffer();
   readonly #election: Election;
   readonly #consensus: RaftRoleMachine;
   #recovery: ReplicaRecovery | undefined;
@@ -56,7 +56,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       append: (record) => outbox.push({ type: 'append', record }),
     });
     outbox.belongTo(this.state);
-    this.applied = new AppliedState(machine, buffers.requestsMax, options.watch);
+    this.applied = new AppliedStateMachine(machine, buffers.requestsMax, options.watch);
     this.#election = new Election(this.state, new Prng(options.seed));
     this.#consensus = new RaftRoleMachine({
       state: this.state,
@@ -168,7 +168,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     }
   }
 
-  #start(condition: DiskCondition): void {
+  #start(condition: DiskIntegrityState): void {
     this.#recovery = new ReplicaRecovery(this.state, condition, this.#options.recallPatienceMs);
     this.#recovery.start(this.#outbox.nowMs);
     if (condition === 'doubted') this.#outbox.report({ type: 'doubt', why: 'damaged' });

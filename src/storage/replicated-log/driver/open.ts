@@ -11,7 +11,7 @@ import {
 } from '../../journal/index.ts';
 import type { WatchApplied } from '../core/applied-state.ts';
 import { isMemberId, type Member } from '../core/entry.ts';
-import type { DiskCondition } from '../core/recovery.ts';
+import type { DiskIntegrityState } from '../core/recovery.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
@@ -167,7 +167,7 @@ class Opening {
     this.#done({ ok: true, log });
   }
 
-  #conditionOf({ state }: Replica): DiskCondition {
+  #conditionOf({ state }: Replica): DiskIntegrityState {
     if (this.#needsRecovery) return 'doubted';
     return state.isBlank ? 'blank' : 'whole';
   }

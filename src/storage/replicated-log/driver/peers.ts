@@ -17,7 +17,7 @@ import { SnapshotReader } from '../snapshot.ts';
 type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
 
 /** An event for the core, before the driver adds the time. */
-export type EventWithoutTime = WithoutTime<ReplicaEvent>;
+export type UntimestampedReplicaEvent = WithoutTime<ReplicaEvent>;
 
 export interface PeerLinksOptions {
   readonly host: Host;
@@ -25,7 +25,7 @@ export interface PeerLinksOptions {
   readonly session: string;
   readonly clusterKey: string | undefined;
   /** Passes an event from another replica to the core. */
-  readonly dispatch: (event: EventWithoutTime) => void;
+  readonly dispatch: (event: UntimestampedReplicaEvent) => void;
   readonly traces: MessageTraces;
   readonly observe: Observe<LinkEvent>;
 }

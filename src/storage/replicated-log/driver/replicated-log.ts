@@ -12,11 +12,11 @@ import type {
   ReplicaEvent,
   Report,
 } from '../core/events.ts';
-import type { DiskCondition } from '../core/recovery.ts';
+import type { DiskIntegrityState } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { createSnapshotSource } from '../snapshot.ts';
-import { type EventWithoutTime, PeerLinks } from './peers.ts';
+import { PeerLinks, type UntimestampedReplicaEvent } from './peers.ts';
 import type { RecoveryMarker } from './recovery-marker.ts';
 import { SnapshotScheduler } from './snapshots.ts';
 
@@ -51,10 +51,10 @@ export interface LogStatus {
 
 export type Proposed = ProposalResult;
 
-export interface LogDependencies {
+export interface ReplicatedLogDependencies {
   readonly host: Host;
   readonly replica: Replica;
-  readonly condition: DiskCondition;
+  readonly condition: DiskIntegrityState;
   readonly journal: Journal | undefined;
   readonly note: RecoveryMarker | undefined;
   readonly snapshotBytes: number;
@@ -69,7 +69,7 @@ export interface LogDependencies {
 
 /** A running replica of the log: its core, journal, links and clock. */
 export class ReplicatedLog {
-  readonly #parts: LogDependencies;
+  readonly #parts: ReplicatedLogDependencies;
   readonly #replica: Replica;
   readonly #appends: AppendQueue;
   readonly #peers: PeerLinks;
@@ -82,10 +82,10 @@ export class ReplicatedLog {
   #isFlushDue = false;
   #isClosed = false;
 
-  constructor(parts: LogDependencies) {
+  constructor(parts: ReplicatedLogDependencies) {
     this.#parts = parts;
     const { host, replica, journal, observe } = parts;
-    const dispatch = (event: EventWithoutTime): void => this.#dispatch(event);
+    const dispatch = (event: UntimestampedReplicaEvent): void => this.#dispatch(event);
     this.#replica = replica;
     this.#step = drive(replica, (effect) => this.#run(effect));
     this.#appends = new AppendQueue({
@@ -181,7 +181,7 @@ export class ReplicatedLog {
     this.#peers.close(() => (journal === undefined ? done() : journal.close(done)));
   }
 
-  #dispatch(event: EventWithoutTime): void {
+  #dispatch(event: UntimestampedReplicaEvent): void {
     if (this.#isClosed) return;
     this.#step({ ...event, nowMs: this.#parts.host.clock.nowMs() } as ReplicaEvent);
     this.#arm();
@@ -241,7 +241,7 @@ export class ReplicatedLog {
     });
   }
 
-  #later(event: EventWithoutTime): void {
+  #later(event: UntimestampedReplicaEvent): void {
     this.#parts.host.clock.setTimer(0, () => this.#dispatch(event));
   }
 

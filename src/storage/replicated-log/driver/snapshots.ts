@@ -1,8 +1,8 @@
 import type { Journal } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
 import { createSnapshotSource } from '../snapshot.ts';
-import type { EventWithoutTime } from './peers.ts';
-import type { LogDependencies } from './replicated-log.ts';
+import type { UntimestampedReplicaEvent } from './peers.ts';
+import type { ReplicatedLogDependencies } from './replicated-log.ts';
 
 /**
  * Takes snapshots of the local journal: when it has grown, so that a start need not replay the whole history
@@ -10,16 +10,20 @@ import type { LogDependencies } from './replicated-log.ts';
  * a delay.
  */
 export class SnapshotScheduler {
-  readonly #parts: LogDependencies;
+  readonly #parts: ReplicatedLogDependencies;
   readonly #journal: Journal;
-  readonly #dispatch: (event: EventWithoutTime) => void;
+  readonly #dispatch: (event: UntimestampedReplicaEvent) => void;
   /** Size of the journal's latest snapshot, or 0 if there is none. */
   #snapshotBytes: number;
   #notBeforeMs = 0;
   /** Whether the current state exists only in memory. */
   #isUnsaved = false;
 
-  constructor(parts: LogDependencies, journal: Journal, dispatch: (event: EventWithoutTime) => void) {
+  constructor(
+    parts: ReplicatedLogDependencies,
+    journal: Journal,
+    dispatch: (event: UntimestampedReplicaEvent) => void,
+  ) {
     this.#parts = parts;
     this.#journal = journal;
     this.#dispatch = dispatch;

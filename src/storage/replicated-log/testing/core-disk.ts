@@ -1,4 +1,4 @@
-import type { DiskCondition } from '../core/recovery.ts';
+import type { DiskIntegrityState } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import type { LogBuffers } from '../limits.ts';
 import { decodeRecord } from '../records.ts';
@@ -45,7 +45,7 @@ export class InMemoryReplicaJournal {
   }
 
   /** Replays the journal as `driver/open.ts` does. */
-  replay(replica: Replica): DiskCondition {
+  replay(replica: Replica): DiskIntegrityState {
     const { state, applied } = replica;
     const reader = new SnapshotReader();
     for (const chunk of this.snapshot) reader.take(chunk);

@@ -18,7 +18,7 @@ import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
 import { collectChunks, InMemoryReplicaJournal } from './core-disk.ts';
 import { ListStateMachine } from './list-machine.ts';
 
-export type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
+export type OmitTimestamp<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
 
 /** A message in flight between two replicas. */
 export type MessageInFlight = { readonly from: string; readonly to: string } & (
@@ -140,7 +140,7 @@ export class ManualRaftNetwork {
     return this.addresses.indexOf(address) + 1;
   }
 
-  do(address: string, event: WithoutTime<ReplicaEvent>): void {
+  do(address: string, event: OmitTimestamp<ReplicaEvent>): void {
     this.#incarnations.get(address)?.step({ ...event, nowMs: this.nowMs } as ReplicaEvent);
   }
 

@@ -1,8 +1,8 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { pick, randomNumber, randomText } from '../../../foundation/std/testing/index.ts';
+import { pickRandomElement, randomNumber, randomText } from '../../../foundation/std/testing/index.ts';
 import type { LogEntry, Seat } from '../core/entry.ts';
 import type { InMemoryLog } from '../core/log.ts';
-import { commandEntry, emptyEntry, membersEntry } from '../wire.ts';
+import { commandEntry, emptyEntry, membershipLogEntry } from '../wire.ts';
 
 /** Parses entries. `1 2x` is an empty entry of term 1 and the command x of term 2. */
 export function parseEntries(text: string): LogEntry[] {
@@ -42,7 +42,7 @@ export function randomEntry(prng: Prng, term = randomNumber(prng)): LogEntry {
     case 1:
       return commandEntry(term, Buffer.from(prng.bytes(prng.below(300))), randomText(prng));
     default:
-      return membersEntry(term, randomMembership(prng));
+      return membershipLogEntry(term, randomMembership(prng));
   }
 }
 
@@ -50,6 +50,6 @@ export function randomMembership(prng: Prng): Seat[] {
   return Array.from({ length: prng.below(5) }, () => ({
     id: randomNumber(prng),
     address: randomText(prng),
-    isVoter: pick(prng, [true, false]),
+    isVoter: pickRandomElement(prng, [true, false]),
   }));
 }

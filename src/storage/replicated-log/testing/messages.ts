@@ -1,5 +1,5 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { pick, randomNumber } from '../../../foundation/std/testing/index.ts';
+import { pickRandomElement, randomNumber } from '../../../foundation/std/testing/index.ts';
 import type { LogPosition } from '../core/entry.ts';
 import { type RaftMessage, raftMessageKinds } from '../messages.ts';
 import { randomEntry, randomMembership } from './entries.ts';
@@ -7,23 +7,23 @@ import { randomEntry, randomMembership } from './entries.ts';
 const kinds = Object.keys(raftMessageKinds) as RaftMessage['kind'][];
 
 /** Returns a random valid message. */
-export function randomMessage(prng: Prng, kind = pick(prng, kinds)): RaftMessage {
+export function randomMessage(prng: Prng, kind = pickRandomElement(prng, kinds)): RaftMessage {
   const term = randomNumber(prng);
   switch (kind) {
     case 'request-vote': {
-      const last = randomPosition(prng);
+      const last = randomLogPosition(prng);
       return { kind, term, last, isPreVote: prng.chance(0.5), isHandover: prng.chance(0.5) };
     }
     case 'vote':
       return { kind, term, isPreVote: prng.chance(0.5), isGranted: prng.chance(0.5) };
     case 'append': {
       const entries = Array.from({ length: prng.below(4) }, () => randomEntry(prng));
-      return { kind, term, previous: randomPosition(prng), commit: randomNumber(prng), entries };
+      return { kind, term, previous: randomLogPosition(prng), commit: randomNumber(prng), entries };
     }
     case 'appended':
       return { kind, term, match: randomNumber(prng) };
     case 'rejected':
-      return { kind, term, index: randomNumber(prng), hint: randomPosition(prng) };
+      return { kind, term, index: randomNumber(prng), hint: randomLogPosition(prng) };
     case 'heartbeat':
       return { kind, term, commit: randomNumber(prng), round: randomNumber(prng) };
     case 'heard':
@@ -33,13 +33,13 @@ export function randomMessage(prng: Prng, kind = pick(prng, kinds)): RaftMessage
     case 'recall':
       return { kind };
     case 'recalled': {
-      const last = randomPosition(prng);
+      const last = randomLogPosition(prng);
       const mark = randomNumber(prng);
       return { kind, term, last, isBlank: prng.chance(0.5), mark, seats: randomMembership(prng) };
     }
   }
 }
 
-export function randomPosition(prng: Prng): LogPosition {
+export function randomLogPosition(prng: Prng): LogPosition {
   return { term: randomNumber(prng), index: randomNumber(prng) };
 }

@@ -1,9 +1,9 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { pick, randomNumber } from '../../../foundation/std/testing/index.ts';
+import { pickRandomElement, randomNumber } from '../../../foundation/std/testing/index.ts';
 import type { TermAndVote } from '../core/ballot.ts';
 import type { LogRecord, SnapshotChunk } from '../records.ts';
 import { randomEntry, randomMembership } from './entries.ts';
-import { randomPosition } from './messages.ts';
+import { randomLogPosition } from './messages.ts';
 
 /** Returns a random valid record. */
 export function randomRecord(prng: Prng): LogRecord {
@@ -39,7 +39,7 @@ export function randomChunk(prng: Prng): SnapshotChunk {
           ballot: randomBallot(prng),
           mark: randomNumber(prng),
           marks: randomMarks(prng),
-          base: randomPosition(prng),
+          base: randomLogPosition(prng),
           seats: randomMembership(prng),
         },
       };
@@ -47,7 +47,10 @@ export function randomChunk(prng: Prng): SnapshotChunk {
 }
 
 function randomBallot(prng: Prng): TermAndVote {
-  return { term: randomNumber(prng), vote: pick(prng, [undefined, 'nobody', 1 + prng.below(65_000)]) };
+  return {
+    term: randomNumber(prng),
+    vote: pickRandomElement(prng, [undefined, 'nobody', 1 + prng.below(65_000)]),
+  };
 }
 
 function randomMarks(prng: Prng): ReadonlyMap<number, number> {

@@ -4,7 +4,7 @@ import { leadershipTransferExample, learnerExample, preVoteExample } from './sto
 import { raftFigure7Example, raftFigure8Example } from './stories/paper.ts';
 
 /** Annotated example runs for newcomers, generated from the cores' own events. */
-export const annotatedRuns: Readonly<Record<string, () => string>> = {
+export const raftWalkthroughs: Readonly<Record<string, () => string>> = {
   'figure-7': raftFigure7Example,
   'figure-8': raftFigure8Example,
   'pre-vote': preVoteExample,

@@ -5,7 +5,7 @@ import { decodeMessageInFlight, type ManualRaftNetwork, type MessageInFlight } f
 import { formatEntry } from './entries.ts';
 
 /** Records the messages that replicas exchange as readable text. */
-export class AnnotatedRun {
+export class RaftWalkthrough {
   readonly network: ManualRaftNetwork;
   readonly #lines: string[];
   /** Number of responses printed so far. */
@@ -18,8 +18,8 @@ export class AnnotatedRun {
   }
 
   /** Continues the annotated run with other replicas. */
-  next(network: ManualRaftNetwork): AnnotatedRun {
-    return new AnnotatedRun(network, '', this.#lines);
+  next(network: ManualRaftNetwork): RaftWalkthrough {
+    return new RaftWalkthrough(network, '', this.#lines);
   }
 
   get text(): string {

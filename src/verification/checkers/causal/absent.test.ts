@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
-import { resolveEmptyReads } from './absent.ts';
+import { resolveNotFoundReads } from './absent.ts';
 import { VectorClocks } from './clocks.ts';
 import type { CausalHistory } from './history.ts';
-import { none } from './ints.ts';
+import { noOperationIndex } from './ints.ts';
 import { SessionOrderedHistory } from './layout.ts';
 import { computeReadsFrom } from './reads-from.ts';
-import { unreportedDelete } from './testing/decoded.ts';
-import { ModelStore } from './testing/model-store.ts';
+import { readFromUnreportedDelete } from './testing/decoded.ts';
+import { CausalStoreModel } from './testing/model-store.ts';
 import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
 import { resolveReadSources } from './testing/reference.ts';
 import { acknowledgedWrites } from './writes.ts';
@@ -21,10 +21,15 @@ it('infers the same deletes for absent reads as the reference definition', () =>
     const layout = new SessionOrderedHistory(history);
     const { source } = computeReadsFrom(layout);
     const before = [...source];
-    const settled = resolveEmptyReads(layout, source, new VectorClocks(layout), acknowledgedWrites(layout));
+    const settled = resolveNotFoundReads(
+      layout,
+      source,
+      new VectorClocks(layout),
+      acknowledgedWrites(layout),
+    );
     const expected = resolveReadSources(history);
     expect(settled.type === 'settled', `deletingHistory(${seed})`).toBe(expected !== undefined);
-    const saw = [...source].map((write) => (write === none ? unreportedDelete : write));
+    const saw = [...source].map((write) => (write === noOperationIndex ? readFromUnreportedDelete : write));
     if (expected === undefined) counts.wrong++;
     else expect(saw, `deletingHistory(${seed})`).toEqual(expected);
     if (source.some((write, read) => write !== before[read])) counts.changed++;
@@ -35,7 +40,7 @@ it('infers the same deletes for absent reads as the reference definition', () =>
 /** Generates a history whose gets do not report which delete they saw. Some gets wrongly find nothing. */
 function deletingHistory(seed: number): CausalHistory {
   const prng = new Prng(seed);
-  const store = new ModelStore({
+  const store = new CausalStoreModel({
     seed: prng.u32(),
     sessions: 2 + prng.below(4),
     replicas: 1 + prng.below(3),

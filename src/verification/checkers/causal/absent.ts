@@ -1,21 +1,21 @@
 import type { VectorClocks } from './clocks.ts';
-import { elementAt, IntList, none } from './ints.ts';
+import { elementAt, IntList, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 import { limits } from './limits.ts';
 import { hasUnknownOutcome, operationCodes } from './operation.ts';
-import type { VisibleWrites } from './visible.ts';
-import { forEachReadGroup } from './walk.ts';
-import { type DeleteIndex, indexDeletes, unknownWrites } from './writes.ts';
+import type { WriteVisibilityIndex } from './visible.ts';
+import { forEachKeySessionReadGroup } from './walk.ts';
+import { type DeleteIndex, indexDeletes, writesWithUnknownOutcome } from './writes.ts';
 
-export type EmptyReadResolution =
+export type NotFoundReadResolution =
   /** `unsettled` lists the reads that found nothing and that more than one delete could explain. */
   | { readonly type: 'settled'; readonly unsettled: Int32Array }
-  | { readonly type: 'inexplicable'; readonly reads: readonly UnexplainedEmptyRead[] }
+  | { readonly type: 'inexplicable'; readonly reads: readonly UnexplainedNotFoundRead[] }
   /** The operations depend on each other in a cycle. */
   | { readonly type: 'cyclic' };
 
 /** A read that found nothing, although it must have seen one of these values. */
-export interface UnexplainedEmptyRead {
+export interface UnexplainedNotFoundRead {
   readonly read: number;
   readonly values: readonly number[];
 }
@@ -41,19 +41,19 @@ export interface UnexplainedEmptyRead {
  *
  * It computes the clocks, and records in `source` each delete that a read must have seen.
  */
-export function resolveEmptyReads(
+export function resolveNotFoundReads(
   layout: SessionOrderedHistory,
   source: Int32Array,
   clocks: VectorClocks,
-  acknowledged: VisibleWrites,
-): EmptyReadResolution {
-  const nothing = (): Int32Array => new Int32Array(layout.count).fill(none);
+  acknowledged: WriteVisibilityIndex,
+): NotFoundReadResolution {
+  const nothing = (): Int32Array => new Int32Array(layout.count).fill(noOperationIndex);
   const possible = [nothing(), nothing()] as const;
   const setting = { layout, source, clocks, acknowledged, deletes: indexDeletes(layout), possible };
   let open = layout.filter((read) => elementAt(layout.code, read) === operationCodes.absent);
 
   for (let roundsLeft = limits.absentRoundsMax; clocks.sweep(source); roundsLeft--) {
-    open = open.filter((read) => elementAt(source, read) === none);
+    open = open.filter((read) => elementAt(source, read) === noOperationIndex);
 
     const round = new Round(setting);
     round.run(open, roundsLeft > 1);
@@ -68,7 +68,7 @@ interface Setting {
   readonly layout: SessionOrderedHistory;
   readonly source: Int32Array;
   readonly clocks: VectorClocks;
-  readonly acknowledged: VisibleWrites;
+  readonly acknowledged: WriteVisibilityIndex;
   readonly deletes: DeleteIndex;
   /** For each read, two deletes that were candidates when it was last examined, or `none`. */
   readonly possible: readonly [Int32Array, Int32Array];
@@ -79,13 +79,13 @@ class Round {
   readonly #setting: Setting;
   readonly #layout: SessionOrderedHistory;
   readonly #clocks: VectorClocks;
-  readonly #unknown: VisibleWrites;
+  readonly #unknown: WriteVisibilityIndex;
   /** Whether this pass inferred a delete that the vector clocks do not reflect yet. */
   isNew = false;
   /**
    * The reads that no delete can explain. Only as many are kept as the explanation of a violation examines.
    */
-  readonly inexplicable: UnexplainedEmptyRead[] = [];
+  readonly inexplicable: UnexplainedNotFoundRead[] = [];
   /** The reads that saw one of several deletes. */
   readonly unsettled = new IntList();
 
@@ -93,7 +93,7 @@ class Round {
     this.#setting = setting;
     this.#layout = setting.layout;
     this.#clocks = setting.clocks;
-    this.#unknown = unknownWrites(setting.layout, setting.source);
+    this.#unknown = writesWithUnknownOutcome(setting.layout, setting.source);
   }
 
   /**
@@ -107,7 +107,7 @@ class Round {
       if (this.#isAsBefore(read)) this.unsettled.push(read);
     }
 
-    forEachReadGroup(this.#layout, others, (key, group) => {
+    forEachKeySessionReadGroup(this.#layout, others, (key, group) => {
       for (const visible of [acknowledged, this.#unknown, deletes.acknowledged]) visible.enter(key);
       for (const read of group) {
         if (this.inexplicable.length < limits.cyclesMax) this.#examine(read, mayBeNew);
@@ -134,7 +134,7 @@ class Round {
     if (staysUnsettled) {
       this.unsettled.push(read);
       possible[0][read] = only;
-      possible[1][read] = another ?? none;
+      possible[1][read] = another ?? noOperationIndex;
     } else {
       source[read] = only;
       this.isNew ||= isNew;
@@ -142,12 +142,12 @@ class Round {
   }
 
   /** Returns each session's last write of the key that happens before the read. */
-  #last(visible: VisibleWrites, read: number): readonly number[] {
+  #last(visible: WriteVisibilityIndex, read: number): readonly number[] {
     const found: number[] = [];
     const key = elementAt(this.#layout.key, read);
     for (let run = elementAt(visible.first, key); run < elementAt(visible.first, key + 1); run++) {
       const write = visible.reach(run, this.#clocks.entry(read, elementAt(visible.session, run)));
-      if (write !== none) found.push(write);
+      if (write !== noOperationIndex) found.push(write);
     }
     return found;
   }
@@ -162,7 +162,7 @@ class Round {
       for (let count = 1; found.length < 2; count++) {
         const write = deletes.after(run, count);
         // If this delete comes after the read, so do the later deletes of its session.
-        if (write === none || this.#isAfter(write, read)) break;
+        if (write === noOperationIndex || this.#isAfter(write, read)) break;
         found.push(write);
       }
     }
@@ -186,7 +186,7 @@ class Round {
 
   /** Whether a delete is concurrent with the read, which always makes it a possible source. */
   #isOutside(write: number, read: number): boolean {
-    if (write === none || this.#isAfter(write, read)) return false;
+    if (write === noOperationIndex || this.#isAfter(write, read)) return false;
     return hasUnknownOutcome(elementAt(this.#layout.code, write)) || !this.#clocks.isInPast(write, read);
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkCausal } from './check.ts';
 import { randomHistory } from './testing/random-history.ts';
-import { isAcceptedByReference, isCausal } from './testing/reference.ts';
+import { isCausallyConsistent, passesReferenceChecker } from './testing/reference.ts';
 
 const seeds = 10_000;
 const longerSeeds = 500;
@@ -12,8 +12,8 @@ describe('the causal checker and the reference definition', () => {
     for (let seed = 0; seed < seeds; seed++) {
       const history = randomHistory(seed);
       const isOk = checkCausal(history).ok;
-      const isRight = isCausal(history);
-      if (isOk !== isAcceptedByReference(history) || (isRight && !isOk)) {
+      const isRight = isCausallyConsistent(history);
+      if (isOk !== passesReferenceChecker(history) || (isRight && !isOk)) {
         expect.fail(`randomHistory(${seed}): the checker says ${isOk}, the definition ${isRight}.`);
       }
       if (!isRight) wrong[isOk ? 'missed' : 'found']++;
@@ -29,7 +29,7 @@ describe('the causal checker and the reference definition', () => {
     for (let seed = 0; seed < longerSeeds; seed++) {
       const history = randomHistory(seed, 70);
       const isOk = checkCausal(history).ok;
-      expect(isOk, `randomHistory(${seed}, 70) accepted`).toBe(isAcceptedByReference(history));
+      expect(isOk, `randomHistory(${seed}, 70) accepted`).toBe(passesReferenceChecker(history));
       if (!isOk) wrong++;
     }
     expect(wrong).toBeGreaterThan(longerSeeds / 5);

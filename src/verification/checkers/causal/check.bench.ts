@@ -4,17 +4,17 @@
 import { assert, must } from '../../../foundation/std/index.ts';
 import { checkCausal } from './check.ts';
 import { CausalHistory } from './history.ts';
-import { ModelStore } from './testing/model-store.ts';
-import { isAcceptedByReference } from './testing/reference.ts';
+import { CausalStoreModel } from './testing/model-store.ts';
+import { passesReferenceChecker } from './testing/reference.ts';
 
 const checks: Readonly<Record<string, (history: CausalHistory) => boolean>> = {
   checker: (history) => checkCausal(history).ok,
-  reference: isAcceptedByReference,
+  reference: passesReferenceChecker,
 };
 
 const [checker, deletes, operationsText, roundsText] = process.argv.slice(2);
 const operations = Number(operationsText);
-const store = new ModelStore({
+const store = new CausalStoreModel({
   seed: 1,
   sessions: 50,
   replicas: 5,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkCausal } from './check.ts';
 import { CausalHistory } from './history.ts';
 import { limits } from './limits.ts';
-import { ModelStore } from './testing/model-store.ts';
+import { CausalStoreModel } from './testing/model-store.ts';
 import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
 import { parseHistory } from './testing/story.ts';
 
@@ -56,7 +56,7 @@ it('throws resource_exhausted before allocating clocks beyond the limit', () => 
 });
 
 function longHistory(): readonly RecordedOperation[] {
-  const store = new ModelStore({
+  const store = new CausalStoreModel({
     seed,
     sessions: 50,
     replicas: 5,

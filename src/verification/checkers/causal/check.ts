@@ -1,15 +1,15 @@
 import { must } from '../../../foundation/std/index.ts';
-import { resolveEmptyReads } from './absent.ts';
+import { resolveNotFoundReads } from './absent.ts';
 import { VectorClocks } from './clocks.ts';
 import { findWriteConflict } from './conflict.ts';
 import { findCycle } from './cycle.ts';
 import { lostValueEvidence, shortestCausalCycle, type ViolationEvidence } from './evidence.ts';
 import { ViolationExplainer } from './explanation.ts';
-import { findDivergence } from './finals.ts';
-import { OrderGraph } from './graph.ts';
+import { findFinalStateDivergence } from './finals.ts';
+import { OperationOrderGraph } from './graph.ts';
 import type { CausalHistory } from './history.ts';
-import { inferOrders } from './inference.ts';
-import { elementAt, none } from './ints.ts';
+import { inferWriteOrderEdges } from './inference.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import { type ViolationKind, violationDescriptions, violationKindOf } from './kind.ts';
 import { SessionOrderedHistory } from './layout.ts';
 import { findStaleRead } from './overwritten.ts';
@@ -37,23 +37,23 @@ export interface CausalViolation {
 export function checkCausal(history: CausalHistory): CausalVerdict {
   const layout = new SessionOrderedHistory(history);
   const { source, bad } = computeReadsFrom(layout);
-  const graph = new OrderGraph(layout, source);
+  const graph = new OperationOrderGraph(layout, source);
   if (bad !== undefined) return violated(graph, bad);
 
-  const diverged = findDivergence(layout);
+  const diverged = findFinalStateDivergence(layout);
   if (diverged !== undefined) return violated(graph, diverged);
 
   const clocks = new VectorClocks(layout);
   const acknowledged = acknowledgedWrites(layout);
-  const settled = resolveEmptyReads(layout, source, clocks, acknowledged);
+  const settled = resolveNotFoundReads(layout, source, clocks, acknowledged);
   if (settled.type === 'cyclic')
     return violated(graph, shortestCausalCycle(graph, readsLeft(graph, clocks.next)));
   if (settled.type === 'inexplicable') return violated(graph, lostValueEvidence(graph, settled.reads));
 
   const { unsettled } = settled;
   for (const [index, read] of unsettled.entries()) source[read] = layout.count + index;
-  const inferred = inferOrders(layout, source, clocks, acknowledged, unsettled);
-  const saturated = new OrderGraph(layout, source, unsettled, inferred);
+  const inferred = inferWriteOrderEdges(layout, source, clocks, acknowledged, unsettled);
+  const saturated = new OperationOrderGraph(layout, source, unsettled, inferred);
   const cycle = findCycle(saturated);
   if (cycle === undefined) return { ok: true };
 
@@ -62,7 +62,7 @@ export function checkCausal(history: CausalHistory): CausalVerdict {
   return violated(saturated, must(evidence, 'the evidence of a cycle'));
 }
 
-function violated(graph: OrderGraph, evidence: ViolationEvidence): CausalVerdict {
+function violated(graph: OperationOrderGraph, evidence: ViolationEvidence): CausalVerdict {
   const kind = violationKindOf(graph, evidence);
   const lines = [`${kind}: ${violationDescriptions[kind]}`, ...new ViolationExplainer(graph).of(evidence)];
   return { ok: false, violation: { kind, lines } };
@@ -72,7 +72,10 @@ function violated(graph: OrderGraph, evidence: ViolationEvidence): CausalVerdict
  * Yields the reads that the vector clock computation did not reach, beginning with those at which it stopped.
  * Some of them are on a cycle.
  */
-function* readsLeft({ layout: { start }, source }: OrderGraph, next: Int32Array): Iterable<number> {
+function* readsLeft(
+  { layout: { start }, source }: OperationOrderGraph,
+  next: Int32Array,
+): Iterable<number> {
   for (let session = 0; session < next.length; session++) {
     if (elementAt(next, session) < elementAt(start, session + 1)) yield elementAt(next, session);
   }
@@ -82,7 +85,7 @@ function* readsLeft({ layout: { start }, source }: OrderGraph, next: Int32Array)
       operation < elementAt(start, session + 1);
       operation++
     ) {
-      if (elementAt(source, operation) !== none) yield operation;
+      if (elementAt(source, operation) !== noOperationIndex) yield operation;
     }
   }
 }

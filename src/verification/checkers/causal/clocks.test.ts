@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { resolveEmptyReads } from './absent.ts';
+import { resolveNotFoundReads } from './absent.ts';
 import { VectorClocks } from './clocks.ts';
 import { SessionOrderedHistory } from './layout.ts';
 import { computeReadsFrom } from './reads-from.ts';
@@ -15,7 +15,7 @@ it('incremental sweeps give the same vector clocks as one sweep with all sources
     const { source, bad } = computeReadsFrom(layout);
     const known = source.slice();
     const clocks = new VectorClocks(layout);
-    const settled = resolveEmptyReads(layout, source, clocks, acknowledgedWrites(layout));
+    const settled = resolveNotFoundReads(layout, source, clocks, acknowledgedWrites(layout));
     if (bad !== undefined || settled.type !== 'settled') continue;
     if (source.some((write, read) => write !== known[read])) swept++;
     const afresh = new VectorClocks(layout);

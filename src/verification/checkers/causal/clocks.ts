@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { elementAt, none } from './ints.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 import { limits } from './limits.ts';
 import { hasUnknownOutcome, isRead } from './operation.ts';
@@ -58,7 +58,8 @@ export class VectorClocks {
       for (let operation = elementAt(this.next, session); operation < end; operation++) {
         const write = elementAt(source, operation);
         const isWritePending =
-          write !== none && write >= elementAt(this.next, elementAt(this.#layout.session, write));
+          write !== noOperationIndex &&
+          write >= elementAt(this.next, elementAt(this.#layout.session, write));
         if (isWritePending) {
           waiters.add(write, session);
           break;
@@ -105,7 +106,7 @@ export class VectorClocks {
     if (this.#isFirst || source !== elementAt(this.#source, operation)) return true;
     const isFollowing =
       operation > elementAt(this.#layout.start, session) && this.#hasGrown[operation - 1] === 1;
-    return isFollowing || (source !== none && this.#hasGrown[source] === 1);
+    return isFollowing || (source !== noOperationIndex && this.#hasGrown[source] === 1);
   }
 
   #take(operation: number, session: number, source: number): void {
@@ -119,7 +120,7 @@ export class VectorClocks {
       ? operation
       : elementAt(this.#layout.previous, operation);
 
-    if (source === none || (isFollowing && this.#isKnown(operation - 1, source))) return;
+    if (source === noOperationIndex || (isFollowing && this.#isKnown(operation - 1, source))) return;
     this.#join(operation, source);
   }
 
@@ -128,7 +129,7 @@ export class VectorClocks {
     const place = operation * this.#width;
     const width = this.#width;
     if (isFollowing) this.#entries.copyWithin(place, place - width, place);
-    else this.#entries.fill(none, place, place + width);
+    else this.#entries.fill(noOperationIndex, place, place + width);
   }
 
   /** Whether the write is already in the operation's past, which then includes the write's whole past. */
@@ -156,7 +157,7 @@ export class VectorClocks {
       const place = read * this.#width;
       for (let session = 0; session < sessionCount; session++) {
         const end = elementAt(start, session + 1);
-        this.#entries[place + session] = end > elementAt(start, session) ? end - 1 : none;
+        this.#entries[place + session] = end > elementAt(start, session) ? end - 1 : noOperationIndex;
       }
     }
   }
@@ -168,7 +169,7 @@ class Waiters {
   readonly #after: Int32Array;
 
   constructor(operations: number, sessions: number) {
-    this.#first = new Int32Array(operations).fill(none);
+    this.#first = new Int32Array(operations).fill(noOperationIndex);
     this.#after = new Int32Array(sessions);
   }
 
@@ -180,7 +181,7 @@ class Waiters {
   release(operation: number, into: number[]): void {
     for (
       let session = elementAt(this.#first, operation);
-      session !== none;
+      session !== noOperationIndex;
       session = elementAt(this.#after, session)
     ) {
       into.push(session);

@@ -1,11 +1,11 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { CycleEdge, WriteConflictEvidence } from './evidence.ts';
-import type { OrderGraph } from './graph.ts';
-import type { InferredOrders } from './inference.ts';
+import type { OperationOrderGraph } from './graph.ts';
+import type { InferredWriteOrderEdges } from './inference.ts';
 import { elementAt } from './ints.ts';
 import { limits } from './limits.ts';
 import { isRead } from './operation.ts';
-import { type OrderEdge, pathFrom, pathTo } from './paths.ts';
+import { type OrderingEdge, pathFromSearchOrigin, pathToSearchOrigin } from './paths.ts';
 import { GraphSearch } from './search.ts';
 
 /**
@@ -14,8 +14,8 @@ import { GraphSearch } from './search.ts';
  * `cycle`.
  */
 export function findWriteConflict(
-  graph: OrderGraph,
-  inferred: InferredOrders,
+  graph: OperationOrderGraph,
+  inferred: InferredWriteOrderEdges,
   cycle: readonly number[],
 ): WriteConflictEvidence | undefined {
   let best: WriteConflictEvidence | undefined;
@@ -27,7 +27,9 @@ export function findWriteConflict(
     if (!search.hasFound(to)) continue;
 
     const why = { type: 'inferred', read: inferred.read.at(index) } as const;
-    const first = [{ from, to, why }, ...pathFrom(graph, search, to)].map((link) => orderOf(graph, link));
+    const first = [{ from, to, why }, ...pathToSearchOrigin(graph, search, to)].map((link) =>
+      orderOf(graph, link),
+    );
     const orders = sharing(graph, shortened(graph, first));
 
     const inferredCount = orders.filter(({ past }) => past !== undefined).length;
@@ -41,17 +43,21 @@ export function findWriteConflict(
  * Explains an inferred order by the path that adds the fewest operations to those already shown. The path may
  * end at any read that saw the later write and has the earlier one in its causal past.
  */
-function orderOf(graph: OrderGraph, link: OrderEdge, shown: ReadonlySet<number> = new Set()): CycleEdge {
+function orderOf(
+  graph: OperationOrderGraph,
+  link: OrderingEdge,
+  shown: ReadonlySet<number> = new Set(),
+): CycleEdge {
   if (link.why.type !== 'inferred') return { link };
 
   const search = new GraphSearch(graph, link.from, 'on').widen(graph.count);
-  let best: readonly OrderEdge[] | undefined;
+  let best: readonly OrderingEdge[] | undefined;
   let bestSize = Number.POSITIVE_INFINITY;
 
   for (const read of graph.readersOf(link.to)) {
     if (!search.hasFound(read) || search.linksTo(read) >= bestSize + shown.size) continue;
 
-    const path = pathTo(graph, search, read);
+    const path = pathFromSearchOrigin(graph, search, read);
     const size = path.filter(({ to }) => !shown.has(to)).length;
     if (size < bestSize) {
       best = path;
@@ -67,7 +73,7 @@ function orderOf(graph: OrderGraph, link: OrderEdge, shown: ReadonlySet<number> 
  * Chooses each edge's explanation again, preferring operations that the explanations of the other edges
  * already show.
  */
-function sharing(graph: OrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
+function sharing(graph: OperationOrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
   return orders.reduce((chosen, { link }, index) => {
     const shown = operationsOf(chosen.filter((_, other) => other !== index));
     return chosen.with(index, orderOf(graph, link, shown));
@@ -78,7 +84,7 @@ function sharing(graph: OrderGraph, orders: readonly CycleEdge[]): readonly Cycl
  * Shortens a cycle by skipping a write where an earlier write of its session proves the same order. Inference
  * reports only each session's last write.
  */
-function shortened(graph: OrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
+function shortened(graph: OperationOrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
   for (const [index, { link, past }] of orders.entries()) {
     const next = must(orders[(index + 1) % orders.length], 'an order').link;
     const isFollowed = past === undefined && next.why.type === 'inferred';
@@ -98,7 +104,7 @@ function rotated(orders: readonly CycleEdge[], from: number): readonly CycleEdge
   return [...orders.slice(first), ...orders.slice(0, first)];
 }
 
-function isOfOneKey({ layout }: OrderGraph, one: number, other: number): boolean {
+function isOfOneKey({ layout }: OperationOrderGraph, one: number, other: number): boolean {
   const isWrite = one < layout.count && !isRead(elementAt(layout.code, one));
   return isWrite && one !== other && elementAt(layout.key, one) === elementAt(layout.key, other);
 }
@@ -112,7 +118,7 @@ function operationsOf(orders: readonly CycleEdge[]): ReadonlySet<number> {
   return new Set(links.flatMap(({ from, to }) => [from, to]));
 }
 
-function startsOf(inferred: InferredOrders, cycle: ReadonlySet<number>): readonly number[] {
+function startsOf(inferred: InferredWriteOrderEdges, cycle: ReadonlySet<number>): readonly number[] {
   const on: number[] = [];
   const off: number[] = [];
   for (let index = 0; index < inferred.from.length && on.length < limits.cyclesMax; index++) {

@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { must, Prng } from '../../../foundation/std/index.ts';
 import { checkCausal } from './check.ts';
-import { ModelStore } from './testing/model-store.ts';
+import { CausalStoreModel } from './testing/model-store.ts';
 import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
-import { isInconsistent, smallestViolationSize, type ViolationCategory } from './testing/smallest.ts';
+import {
+  hasViolationOfCategory,
+  smallestViolationSize,
+  type ViolationCategory,
+} from './testing/smallest.ts';
 
 const seeds = 1_500;
 
@@ -18,7 +22,7 @@ describe('a counter-example', () => {
       const { lines } = verdict.violation;
       const [named, way] = [namedIn(lines, operations), wayOf(lines)];
       const text = `changedHistory(${seed}): ${lines.join('\n')}`;
-      expect(isInconsistent(named, way), text).toBe(true);
+      expect(hasViolationOfCategory(named, way), text).toBe(true);
       expect(named.length, text).toBe(smallestViolationSize(operations, way));
     }
     expect(wrong).toBeGreaterThan(seeds / 10);
@@ -53,7 +57,7 @@ function namedIn(
  */
 function changedHistory(seed: number): readonly RecordedOperation[] {
   const prng = new Prng(seed);
-  const store = new ModelStore({
+  const store = new CausalStoreModel({
     seed: prng.u32(),
     sessions: 2 + prng.below(3),
     replicas: 1 + prng.below(3),

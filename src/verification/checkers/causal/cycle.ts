@@ -1,5 +1,5 @@
-import type { OrderGraph } from './graph.ts';
-import { elementAt, none } from './ints.ts';
+import type { OperationOrderGraph } from './graph.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 
 const state = { unseen: 0, open: 1, done: 2 } as const;
 
@@ -7,7 +7,7 @@ const state = { unseen: 0, open: 1, done: 2 } as const;
  * Returns the operations of a cycle in order, or undefined if there is none. The depth-first search follows
  * predecessors, and keeps its stack in an array because a path can be as long as the history.
  */
-export function findCycle(graph: OrderGraph): readonly number[] | undefined {
+export function findCycle(graph: OperationOrderGraph): readonly number[] | undefined {
   const states = new Int32Array(graph.count);
   const stack = new Int32Array(graph.count);
   /** For each operation on the stack, the index of the next predecessor to visit. */
@@ -31,7 +31,7 @@ export function findCycle(graph: OrderGraph): readonly number[] | undefined {
         depth--;
         continue;
       }
-      if (before === none || elementAt(states, before) === state.done) continue;
+      if (before === noOperationIndex || elementAt(states, before) === state.done) continue;
 
       const isOnStack = elementAt(states, before) === state.open;
       if (isOnStack) return [...stack.subarray(stack.indexOf(before), depth)].reverse();

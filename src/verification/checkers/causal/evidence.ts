@@ -1,10 +1,10 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { UnexplainedEmptyRead } from './absent.ts';
-import type { OrderGraph } from './graph.ts';
+import type { UnexplainedNotFoundRead } from './absent.ts';
+import type { OperationOrderGraph } from './graph.ts';
 import { elementAt } from './ints.ts';
 import { limits } from './limits.ts';
 import { isDelete, isRead } from './operation.ts';
-import { type OrderEdge, pathFrom } from './paths.ts';
+import { type OrderingEdge, pathToSearchOrigin } from './paths.ts';
 import { GraphSearch } from './search.ts';
 
 /** The proof that a history is inconsistent: a few operations, and why each precedes the next. */
@@ -13,9 +13,9 @@ export type ViolationEvidence =
   | { readonly type: 'wrong-key'; readonly read: number; readonly write: number }
   | { readonly type: 'diverged'; readonly one: number; readonly other: number }
   /** A cycle of operations that depend on each other. */
-  | { readonly type: 'circular'; readonly links: readonly OrderEdge[] }
+  | { readonly type: 'circular'; readonly links: readonly OrderingEdge[] }
   /** The read found nothing, although a value is in its past and no delete can explain that. */
-  | { readonly type: 'lost'; readonly past: readonly OrderEdge[] }
+  | { readonly type: 'lost'; readonly past: readonly OrderingEdge[] }
   | StaleReadEvidence
   | WriteConflictEvidence;
 
@@ -25,8 +25,8 @@ export type ViolationEvidence =
  */
 export interface StaleReadEvidence {
   readonly type: 'overwritten';
-  readonly later: readonly OrderEdge[];
-  readonly past: readonly OrderEdge[];
+  readonly later: readonly OrderingEdge[];
+  readonly past: readonly OrderingEdge[];
 }
 
 /** Evidence that the required orders between writes form a cycle. */
@@ -37,13 +37,16 @@ export interface WriteConflictEvidence {
 
 /** One ordering in a cycle and, if it was inferred from a read, the causal path to that read. */
 export interface CycleEdge {
-  readonly link: OrderEdge;
-  readonly past?: readonly OrderEdge[];
+  readonly link: OrderingEdge;
+  readonly past?: readonly OrderingEdge[];
 }
 
 /** The shortest happens-before cycle that includes one of these reads and the write that it saw. */
-export function shortestCausalCycle(graph: OrderGraph, reads: Iterable<number>): ViolationEvidence {
-  let best: readonly OrderEdge[] | undefined;
+export function shortestCausalCycle(
+  graph: OperationOrderGraph,
+  reads: Iterable<number>,
+): ViolationEvidence {
+  let best: readonly OrderingEdge[] | undefined;
   let tried = 0;
   for (const read of reads) {
     if (best !== undefined) tried++;
@@ -54,22 +57,25 @@ export function shortestCausalCycle(graph: OrderGraph, reads: Iterable<number>):
     const search = new GraphSearch(graph, write, 'back').widen(linksMax, read);
     if (!search.hasFound(read)) continue;
 
-    best = [{ from: write, to: read, why: { type: 'reads-from' } }, ...pathFrom(graph, search, read)];
+    best = [
+      { from: write, to: read, why: { type: 'reads-from' } },
+      ...pathToSearchOrigin(graph, search, read),
+    ];
   }
   return { type: 'circular', links: must(best, 'a cycle among the reads that the sweep did not reach') };
 }
 
 /** Returns the shortest proof that a value is in the past of a read that found nothing. */
 export function lostValueEvidence(
-  graph: OrderGraph,
-  reads: readonly UnexplainedEmptyRead[],
+  graph: OperationOrderGraph,
+  reads: readonly UnexplainedNotFoundRead[],
 ): ViolationEvidence {
-  let best: readonly OrderEdge[] | undefined;
+  let best: readonly OrderingEdge[] | undefined;
   for (const { read, values } of reads) {
     const search = new GraphSearch(graph, read, 'back').widen((best?.length ?? graph.count + 1) - 1);
-    for (const value of isEverDeleted(graph, read) ? values : writesOf(graph, read)) {
+    for (const value of isKeyEverDeleted(graph, read) ? values : writesOf(graph, read)) {
       const isBetter = search.hasFound(value) && search.linksTo(value) < (best?.length ?? graph.count);
-      if (isBetter) best = pathFrom(graph, search, value);
+      if (isBetter) best = pathToSearchOrigin(graph, search, value);
     }
   }
   return { type: 'lost', past: must(best, 'a path to what is in the past') };
@@ -79,7 +85,7 @@ export function lostValueEvidence(
  * Yields the writes of a read's key. If the key was never deleted, any of them in the causal past of an empty
  * read proves that read wrong.
  */
-function* writesOf({ layout }: OrderGraph, read: number): Iterable<number> {
+function* writesOf({ layout }: OperationOrderGraph, read: number): Iterable<number> {
   for (let write = 0; write < layout.count; write++) {
     if (
       !isRead(elementAt(layout.code, write)) &&
@@ -90,7 +96,7 @@ function* writesOf({ layout }: OrderGraph, read: number): Iterable<number> {
 }
 
 /** Whether any delete of the operation's key was called. */
-export function isEverDeleted({ layout }: OrderGraph, operation: number): boolean {
+export function isKeyEverDeleted({ layout }: OperationOrderGraph, operation: number): boolean {
   const key = elementAt(layout.key, operation);
   return layout.code.some((kind, other) => isDelete(kind) && elementAt(layout.key, other) === key);
 }

@@ -1,20 +1,20 @@
 import { must, unreachable } from '../../../foundation/std/index.ts';
 import {
   type CycleEdge,
-  isEverDeleted,
+  isKeyEverDeleted,
   type StaleReadEvidence,
   type ViolationEvidence,
 } from './evidence.ts';
-import type { OrderGraph } from './graph.ts';
+import type { OperationOrderGraph } from './graph.ts';
 import { OperationFormatter } from './operation-text.ts';
-import type { OrderEdge } from './paths.ts';
+import type { OrderingEdge } from './paths.ts';
 
 /** Explains a violation: the operations that show it, and how they contradict each other. */
 export class ViolationExplainer {
-  readonly #graph: OrderGraph;
+  readonly #graph: OperationOrderGraph;
   readonly #text: OperationFormatter;
 
-  constructor(graph: OrderGraph) {
+  constructor(graph: OperationOrderGraph) {
     this.#graph = graph;
     this.#text = new OperationFormatter(graph);
   }
@@ -45,7 +45,7 @@ export class ViolationExplainer {
   }
 
   /** Returns one line per operation, each with the reason why it follows the previous one. */
-  #chain(links: readonly OrderEdge[]): string[] {
+  #chain(links: readonly OrderingEdge[]): string[] {
     const first = must(links[0], 'a link');
     const rows = [
       { text: this.#text.full(first.from), why: '' },
@@ -55,7 +55,7 @@ export class ViolationExplainer {
     return rows.map(({ text, why }) => `  ${text.padEnd(width)}  ${why}`.trimEnd());
   }
 
-  #why({ to, why }: OrderEdge): string {
+  #why({ to, why }: OrderingEdge): string {
     switch (why.type) {
       case 'session-order':
         return 'later in the same session';
@@ -70,11 +70,11 @@ export class ViolationExplainer {
     }
   }
 
-  #lost(past: readonly OrderEdge[]): string {
+  #lost(past: readonly OrderingEdge[]): string {
     const read = must(past.at(-1), 'the read').to;
     const value = this.#text.name(must(past[0], 'the value').from);
     const name = this.#text.name(read);
-    const why = isEverDeleted(this.#graph, read)
+    const why = isKeyEverDeleted(this.#graph, read)
       ? 'every delete of it was overwritten before, or comes after'
       : 'no client ever deleted it';
     return `${name} found nothing, although it depends on ${value}; ${why}.`;

@@ -4,7 +4,7 @@ import type { SessionOrderedHistory } from './layout.ts';
 import { operationCodes } from './operation.ts';
 
 /** Finds two final states that differ in their value for a key. */
-export function findDivergence(layout: SessionOrderedHistory): ViolationEvidence | undefined {
+export function findFinalStateDivergence(layout: SessionOrderedHistory): ViolationEvidence | undefined {
   const first = new Map<number, number>();
   for (let read = elementAt(layout.start, layout.sessionCount); read < layout.count; read++) {
     const key = elementAt(layout.key, read);

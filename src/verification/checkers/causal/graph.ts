@@ -1,6 +1,6 @@
 import { groupIndexes, type IndexGroups } from './grouping.ts';
-import type { InferredOrders } from './inference.ts';
-import { elementAt, none } from './ints.ts';
+import type { InferredWriteOrderEdges } from './inference.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { SessionOrderedHistory } from './layout.ts';
  * inference.ts, one for each read that saw one of several deletes. The history is causally consistent exactly
  * when the graph has no cycle (AWDIT, section 4).
  */
-export class OrderGraph {
+export class OperationOrderGraph {
   readonly layout: SessionOrderedHistory;
   readonly source: Int32Array;
   /** The reads that saw one of several deletes. */
@@ -26,7 +26,7 @@ export class OrderGraph {
     layout: SessionOrderedHistory,
     source: Int32Array,
     unsettled: Int32Array = new Int32Array(0),
-    inferred?: InferredOrders,
+    inferred?: InferredWriteOrderEdges,
   ) {
     this.layout = layout;
     this.source = source;
@@ -35,8 +35,8 @@ export class OrderGraph {
 
     const { order, start } = groupIndexes(inferred?.to.view() ?? new Int32Array(0), this.count);
     this.#first = start;
-    this.#from = order.map((index) => (inferred as InferredOrders).from.at(index));
-    this.#read = order.map((index) => (inferred as InferredOrders).read.at(index));
+    this.#from = order.map((index) => (inferred as InferredWriteOrderEdges).from.at(index));
+    this.#read = order.map((index) => (inferred as InferredWriteOrderEdges).read.at(index));
   }
 
   /**
@@ -44,8 +44,10 @@ export class OrderGraph {
    * it read, and the rest are inferred. `none` means that this one is absent, and undefined ends the list.
    */
   predecessor(operation: number, index: number): number | undefined {
-    if (index === 0) return this.isOperation(operation) ? elementAt(this.layout.previous, operation) : none;
-    if (index === 1) return this.isOperation(operation) ? elementAt(this.source, operation) : none;
+    if (index === 0)
+      return this.isOperation(operation) ? elementAt(this.layout.previous, operation) : noOperationIndex;
+    if (index === 1)
+      return this.isOperation(operation) ? elementAt(this.source, operation) : noOperationIndex;
     const edge = elementAt(this.#first, operation) + index - 2;
     return edge < elementAt(this.#first, operation + 1) ? elementAt(this.#from, edge) : undefined;
   }

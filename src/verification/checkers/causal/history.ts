@@ -1,5 +1,5 @@
 import { HoldfastError, unreachable } from '../../../foundation/std/index.ts';
-import { none } from './ints.ts';
+import { noOperationIndex } from './ints.ts';
 import { limits } from './limits.ts';
 import { type HistoryColumns, HistoryRecorder, type Mark } from './recorder.ts';
 import { CausalSession, type FinalState, type Outcome } from './session.ts';
@@ -43,7 +43,7 @@ export class CausalHistory {
   final(replica: string): FinalState {
     const known = this.#finals.get(replica);
     if (known !== undefined) return known;
-    const final = new CausalSession(this.#recorder, none - this.#finals.size);
+    const final = new CausalSession(this.#recorder, noOperationIndex - this.#finals.size);
     this.#finals.set(replica, final);
     return final;
   }

@@ -1,13 +1,13 @@
 import type { VectorClocks } from './clocks.ts';
-import { elementAt, IntList, none } from './ints.ts';
+import { elementAt, IntList, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 import { isDelete } from './operation.ts';
-import { VisibleWrites } from './visible.ts';
-import { forEachReadGroup } from './walk.ts';
-import { unknownWrites } from './writes.ts';
+import { WriteVisibilityIndex } from './visible.ts';
+import { forEachKeySessionReadGroup } from './walk.ts';
+import { writesWithUnknownOutcome } from './writes.ts';
 
 /** Orders between writes: `from[i]` comes before `to[i]`, because of what `read[i]` returned. */
-export interface InferredOrders {
+export interface InferredWriteOrderEdges {
   readonly from: IntList;
   readonly to: IntList;
   readonly read: IntList;
@@ -25,25 +25,25 @@ export interface InferredOrders {
  *
  * @param source For an unsettled read, the stand-in for the delete that it saw.
  */
-export function inferOrders(
+export function inferWriteOrderEdges(
   layout: SessionOrderedHistory,
   source: Int32Array,
   clocks: VectorClocks,
-  acknowledged: VisibleWrites,
+  acknowledged: WriteVisibilityIndex,
   unsettled: Int32Array,
-): InferredOrders {
+): InferredWriteOrderEdges {
   const { count } = layout;
   const inferred = { from: new IntList(), to: new IntList(), read: new IntList() };
-  const unknown = unknownWrites(layout, source);
+  const unknown = writesWithUnknownOutcome(layout, source);
   const inPast = unsettled.filter((read) => !layout.isFinal(read));
-  const seenDeletes = new VisibleWrites(layout, inPast, source);
+  const seenDeletes = new WriteVisibilityIndex(layout, inPast, source);
 
   /**
    * For the reads of one key and session, infers that each write in a read's causal past precedes the write
    * that the read returned. This is the checker's innermost loop. It processes one run of writes at a time,
    * so that its cursors stay in registers.
    */
-  function orderBefore(visible: VisibleWrites, key: number, reads: Int32Array): void {
+  function orderBefore(visible: WriteVisibilityIndex, key: number, reads: Int32Array): void {
     const { where, writes } = visible;
     const runEnd = elementAt(visible.first, key + 1);
     for (let run = elementAt(visible.first, key); run < runEnd; run++) {
@@ -74,9 +74,9 @@ export function inferOrders(
   const hasSeenValue = (read: number): boolean =>
     !isDelete(elementAt(layout.code, elementAt(source, read)));
   const settled = layout.filter(
-    (read) => elementAt(source, read) !== none && elementAt(source, read) < count,
+    (read) => elementAt(source, read) !== noOperationIndex && elementAt(source, read) < count,
   );
-  forEachReadGroup(layout, settled, (key, reads) => {
+  forEachKeySessionReadGroup(layout, settled, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);
     orderBefore(seenDeletes, key, reads.filter(hasSeenValue));
@@ -89,7 +89,7 @@ export function inferOrders(
   }
 
   const bound = unsettled.filter((_, standIn) => precedesWrite[standIn] === 1);
-  forEachReadGroup(layout, bound, (key, reads) => {
+  forEachKeySessionReadGroup(layout, bound, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);
   });

@@ -2,7 +2,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 /** Marks the absence of an operation. */
-export const none = -1;
+export const noOperationIndex = -1;
 
 /** Returns an element whose index is known to be valid. */
 export function elementAt(array: Int32Array, index: number): number {
@@ -50,7 +50,7 @@ export class IntList {
 }
 
 /** Assigns consecutive numbers from 0 to names, in the order in which they first occur. */
-export class NameNumbering<Name> {
+export class NameInterner<Name> {
   readonly #numbers = new Map<Name, number>();
   readonly #names: Name[] = [];
 

@@ -1,9 +1,9 @@
 import { unreachable } from '../../../foundation/std/index.ts';
 import type { CycleEdge, ViolationEvidence } from './evidence.ts';
-import type { OrderGraph } from './graph.ts';
-import { elementAt, none } from './ints.ts';
+import type { OperationOrderGraph } from './graph.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import { isDelete } from './operation.ts';
-import type { OrderEdge } from './paths.ts';
+import type { OrderingEdge } from './paths.ts';
 
 /** The standard names of violations, each with a sentence that explains it. */
 export const violationDescriptions = {
@@ -24,7 +24,7 @@ export const violationDescriptions = {
 
 export type ViolationKind = keyof typeof violationDescriptions;
 
-export function violationKindOf(graph: OrderGraph, evidence: ViolationEvidence): ViolationKind {
+export function violationKindOf(graph: OperationOrderGraph, evidence: ViolationEvidence): ViolationKind {
   switch (evidence.type) {
     case 'unwritten':
       return 'unwritten-value';
@@ -49,15 +49,15 @@ export function violationKindOf(graph: OrderGraph, evidence: ViolationEvidence):
   }
 }
 
-function isOfOneSession({ layout }: OrderGraph, links: readonly OrderEdge[]): boolean {
+function isOfOneSession({ layout }: OperationOrderGraph, links: readonly OrderingEdge[]): boolean {
   return new Set(links.map(({ from }) => elementAt(layout.session, from))).size === 1;
 }
 
 /**
  * Returns the session guarantee (Terry et al., 1994) that a read violated by missing the path's first write.
  */
-function missedBy(graph: OrderGraph, past: readonly OrderEdge[]): ViolationKind {
-  const read = past.at(-1)?.to ?? none;
+function missedBy(graph: OperationOrderGraph, past: readonly OrderingEdge[]): ViolationKind {
+  const read = past.at(-1)?.to ?? noOperationIndex;
   if (graph.layout.isFinal(read)) return 'stale-final';
   return missed[past.map(({ why }) => why.type).join(' ')] ?? 'causal-order';
 }
@@ -70,12 +70,12 @@ const missed: Readonly<Record<string, ViolationKind>> = {
 };
 
 /** Whether the cycle orders a value and a delete each before the other. */
-function isResurrection(graph: OrderGraph, orders: readonly CycleEdge[]): boolean {
+function isResurrection(graph: OperationOrderGraph, orders: readonly CycleEdge[]): boolean {
   const [one, other] = orders.map(({ link }) => link.from);
   return orders.length === 2 && isDeleted(graph, one) !== isDeleted(graph, other);
 }
 
-function isDeleted(graph: OrderGraph, write: number | undefined): boolean {
+function isDeleted(graph: OperationOrderGraph, write: number | undefined): boolean {
   if (write === undefined) return false;
   return !graph.isOperation(write) || isDelete(elementAt(graph.layout.code, write));
 }

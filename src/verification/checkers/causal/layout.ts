@@ -1,6 +1,6 @@
 import { groupIndexes } from './grouping.ts';
 import type { CausalHistory } from './history.ts';
-import { elementAt, none } from './ints.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import { hasUnknownOutcome } from './operation.ts';
 import type { Mark } from './recorder.ts';
 
@@ -45,10 +45,11 @@ export class SessionOrderedHistory {
     this.key = order.map((added) => elementAt(columns.key, added));
     this.mark = order.map((added) => elementAt(columns.mark, added));
 
-    this.writer = new Int32Array(columns.writer.length).fill(none);
+    this.writer = new Int32Array(columns.writer.length).fill(noOperationIndex);
     for (const [operation, added] of order.entries()) {
       const mark = elementAt(this.mark, operation);
-      if (mark !== none && elementAt(columns.writer, mark) === added) this.writer[mark] = operation;
+      if (mark !== noOperationIndex && elementAt(columns.writer, mark) === added)
+        this.writer[mark] = operation;
     }
 
     this.previous = this.#previous();
@@ -80,7 +81,7 @@ export class SessionOrderedHistory {
   /** The value an operation wrote or read, or the id of the delete; undefined where it has none. */
   markOf(operation: number): Mark | undefined {
     const mark = elementAt(this.mark, operation);
-    return mark === none ? undefined : this.#columns.marks.nameOf(mark);
+    return mark === noOperationIndex ? undefined : this.#columns.marks.nameOf(mark);
   }
 
   /** An operation's index in its session, from 0. */
@@ -91,7 +92,7 @@ export class SessionOrderedHistory {
   #previous(): Int32Array {
     const previous = new Int32Array(this.count);
     for (let session = 0; session < this.start.length - 1; session++) {
-      let last = none;
+      let last = noOperationIndex;
       for (
         let operation = elementAt(this.start, session);
         operation < elementAt(this.start, session + 1);

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { must, Prng } from '../../../foundation/std/index.ts';
 import { checkCausal } from './check.ts';
-import { ModelStore } from './testing/model-store.ts';
+import { CausalStoreModel } from './testing/model-store.ts';
 import { type CausalHistoryMutation, causalHistoryMutations } from './testing/mutations.ts';
 import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
-import { isCausal } from './testing/reference.ts';
+import { isCausallyConsistent } from './testing/reference.ts';
 
 const seedsMax = 1_000;
 const wanted = 6;
@@ -27,7 +27,7 @@ it.each(causalHistoryMutations)('detects the mutation: $name', (mutation) => {
 it('accepts unmutated histories of the model store', () => {
   for (let seed = 0; seed < 200; seed++) {
     const history = buildCausalHistory(rightHistory(seed));
-    expect(isCausal(history), `rightHistory(${seed}) by definition`).toBe(true);
+    expect(isCausallyConsistent(history), `rightHistory(${seed}) by definition`).toBe(true);
     expect(checkCausal(history), `rightHistory(${seed})`).toEqual({ ok: true });
   }
 });
@@ -41,7 +41,7 @@ function wronged(
   const left = [...changed(right)];
   for (let tries = 0; tries < triesMax && left.length > 0; tries++) {
     const other = must(left.splice(prng.below(left.length), 1)[0], 'a changed history');
-    if ((isFit?.(other) ?? true) && !isCausal(buildCausalHistory(other))) return other;
+    if ((isFit?.(other) ?? true) && !isCausallyConsistent(buildCausalHistory(other))) return other;
   }
   return undefined;
 }
@@ -49,7 +49,7 @@ function wronged(
 /** Generates a history of a causally consistent store, with the final states of its replicas. */
 function rightHistory(seed: number): readonly RecordedOperation[] {
   const prng = new Prng(seed);
-  const store = new ModelStore({
+  const store = new CausalStoreModel({
     seed: prng.u32(),
     sessions: 2 + prng.below(7),
     replicas: 1 + prng.below(3),

@@ -1,13 +1,13 @@
-import type { OrderGraph } from './graph.ts';
-import { elementAt, none } from './ints.ts';
+import type { OperationOrderGraph } from './graph.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import { limits } from './limits.ts';
 import { hasUnknownOutcome, isDelete, isRead, operationCodes } from './operation.ts';
 
 /** Formats operations for explanations: `b[4] put x = 2`, with the session and the index in it first. */
 export class OperationFormatter {
-  readonly #graph: OrderGraph;
+  readonly #graph: OperationOrderGraph;
 
-  constructor(graph: OrderGraph) {
+  constructor(graph: OperationOrderGraph) {
     this.#graph = graph;
   }
 
@@ -36,7 +36,7 @@ export class OperationFormatter {
     const { layout, source } = this.#graph;
     const isUnreported =
       elementAt(layout.code, operation) === operationCodes.absent &&
-      elementAt(layout.mark, operation) === none;
+      elementAt(layout.mark, operation) === noOperationIndex;
     return isUnreported && this.#graph.isOperation(elementAt(source, operation));
   }
 

@@ -1,17 +1,17 @@
 import type { VectorClocks } from './clocks.ts';
 import type { StaleReadEvidence } from './evidence.ts';
-import type { OrderGraph } from './graph.ts';
-import type { InferredOrders } from './inference.ts';
+import type { OperationOrderGraph } from './graph.ts';
+import type { InferredWriteOrderEdges } from './inference.ts';
 import { elementAt } from './ints.ts';
 import { limits } from './limits.ts';
 import { hasUnknownOutcome, isRead } from './operation.ts';
-import { pathFrom, pathTo } from './paths.ts';
+import { pathFromSearchOrigin, pathToSearchOrigin } from './paths.ts';
 import { GraphSearch } from './search.ts';
 
 /** Finds the shortest proof that a read returned a value that had been overwritten in its causal past. */
 export function findStaleRead(
-  graph: OrderGraph,
-  inferred: InferredOrders,
+  graph: OperationOrderGraph,
+  inferred: InferredWriteOrderEdges,
   clocks: VectorClocks,
 ): StaleReadEvidence | undefined {
   let best: StaleReadEvidence | undefined;
@@ -28,8 +28,8 @@ export function findStaleRead(
  * includes that of the session's earlier writes.
  */
 function staleReads(
-  graph: OrderGraph,
-  inferred: InferredOrders,
+  graph: OperationOrderGraph,
+  inferred: InferredWriteOrderEdges,
   clocks: VectorClocks,
 ): ReadonlySet<number> {
   const found = new Set<number>();
@@ -47,7 +47,11 @@ function staleReads(
 }
 
 /** Searches forwards from the write and backwards from the read. They meet at writes that prove it stale. */
-function shortestProof(graph: OrderGraph, read: number, linksMax: number): StaleReadEvidence | undefined {
+function shortestProof(
+  graph: OperationOrderGraph,
+  read: number,
+  linksMax: number,
+): StaleReadEvidence | undefined {
   const { key, code, count } = graph.layout;
   const seen = elementAt(graph.source, read);
   const later = new GraphSearch(graph, seen, 'on').widen(linksMax - 1);
@@ -68,5 +72,9 @@ function shortestProof(graph: OrderGraph, read: number, linksMax: number): Stale
   }
 
   if (best === undefined) return undefined;
-  return { type: 'overwritten', later: pathTo(graph, later, best), past: pathFrom(graph, past, best) };
+  return {
+    type: 'overwritten',
+    later: pathFromSearchOrigin(graph, later, best),
+    past: pathToSearchOrigin(graph, past, best),
+  };
 }

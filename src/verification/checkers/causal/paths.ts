@@ -1,8 +1,8 @@
-import type { OrderGraph } from './graph.ts';
-import { type GraphSearch, readEdge } from './search.ts';
+import type { OperationOrderGraph } from './graph.ts';
+import { type GraphSearch, readsFromEdgeKind } from './search.ts';
 
 /** Why one operation comes before another. */
-export type OrderReason =
+export type OrderingEdgeReason =
   | { readonly type: 'session-order' }
   | { readonly type: 'reads-from' }
   /** The edge leads to a final state, which is read after all operations. */
@@ -10,15 +10,19 @@ export type OrderReason =
   /** `read` returned the value of the link's `to`, although `from` is in its causal past. */
   | { readonly type: 'inferred'; readonly read: number };
 
-export interface OrderEdge {
+export interface OrderingEdge {
   readonly from: number;
   readonly to: number;
-  readonly why: OrderReason;
+  readonly why: OrderingEdgeReason;
 }
 
 /** The path from an operation that a backward search found to the search's origin. */
-export function pathFrom(graph: OrderGraph, search: GraphSearch, from: number): readonly OrderEdge[] {
-  const links: OrderEdge[] = [];
+export function pathToSearchOrigin(
+  graph: OperationOrderGraph,
+  search: GraphSearch,
+  from: number,
+): readonly OrderingEdge[] {
+  const links: OrderingEdge[] = [];
   for (let operation = from; search.linksTo(operation) > 0; operation = search.nearer(operation)) {
     const next = search.nearer(operation);
     links.push({ from: operation, to: next, why: why(graph, next, search.how(operation)) });
@@ -27,8 +31,12 @@ export function pathFrom(graph: OrderGraph, search: GraphSearch, from: number): 
 }
 
 /** The path from a forward search's origin to an operation that it found. */
-export function pathTo(graph: OrderGraph, search: GraphSearch, to: number): readonly OrderEdge[] {
-  const links: OrderEdge[] = [];
+export function pathFromSearchOrigin(
+  graph: OperationOrderGraph,
+  search: GraphSearch,
+  to: number,
+): readonly OrderingEdge[] {
+  const links: OrderingEdge[] = [];
   for (let operation = to; search.linksTo(operation) > 0; operation = search.nearer(operation)) {
     const from = search.nearer(operation);
     links.push({ from, to: operation, why: why(graph, operation, search.how(operation)) });
@@ -36,8 +44,8 @@ export function pathTo(graph: OrderGraph, search: GraphSearch, to: number): read
   return links.reverse();
 }
 
-function why(graph: OrderGraph, to: number, how: number): OrderReason {
-  if (how === readEdge) return { type: 'reads-from' };
-  if (how > readEdge) return { type: 'inferred', read: graph.reasonOf(to, how) };
+function why(graph: OperationOrderGraph, to: number, how: number): OrderingEdgeReason {
+  if (how === readsFromEdgeKind) return { type: 'reads-from' };
+  if (how > readsFromEdgeKind) return { type: 'inferred', read: graph.reasonOf(to, how) };
   return { type: graph.layout.isFinal(to) ? 'end' : 'session-order' };
 }

@@ -1,5 +1,5 @@
 import type { ViolationEvidence } from './evidence.ts';
-import { elementAt, none } from './ints.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 import { isDelete, isRead, operationCodes } from './operation.ts';
 
@@ -12,15 +12,16 @@ export function computeReadsFrom(layout: SessionOrderedHistory): {
   readonly source: Int32Array;
   readonly bad?: ViolationEvidence;
 } {
-  const source = new Int32Array(layout.count).fill(none);
+  const source = new Int32Array(layout.count).fill(noOperationIndex);
   for (let read = 0; read < layout.count; read++) {
     const mark = elementAt(layout.mark, read);
     const kind = elementAt(layout.code, read);
-    if (!isRead(kind) || mark === none) continue;
+    if (!isRead(kind) || mark === noOperationIndex) continue;
 
     const write = elementAt(layout.writer, mark);
     const foundNothing = kind === operationCodes.absent;
-    const isWritten = write !== none && isDelete(elementAt(layout.code, write)) === foundNothing;
+    const isWritten =
+      write !== noOperationIndex && isDelete(elementAt(layout.code, write)) === foundNothing;
     if (!isWritten) return { source, bad: { type: 'unwritten', read } };
 
     if (elementAt(layout.key, write) !== elementAt(layout.key, read)) {

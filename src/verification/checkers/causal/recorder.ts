@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { IntList, NameNumbering, none } from './ints.ts';
+import { IntList, NameInterner, noOperationIndex } from './ints.ts';
 import { limits } from './limits.ts';
 import { isRead, type OperationCode } from './operation.ts';
 
@@ -15,13 +15,13 @@ export interface HistoryColumns {
   readonly mark: Int32Array;
   /** For each value or delete id (a `Mark`), the operation that writes it, or `none`. */
   readonly writer: Int32Array;
-  readonly keys: NameNumbering<string>;
-  readonly marks: NameNumbering<Mark>;
+  readonly keys: NameInterner<string>;
+  readonly marks: NameInterner<Mark>;
 }
 
 export class HistoryRecorder {
-  readonly #keys = new NameNumbering<string>();
-  readonly #marks = new NameNumbering<Mark>();
+  readonly #keys = new NameInterner<string>();
+  readonly #marks = new NameInterner<Mark>();
   readonly #writer = new IntList();
   readonly #session = new IntList();
   readonly #code = new IntList();
@@ -37,10 +37,10 @@ export class HistoryRecorder {
       throw new HoldfastError('resource_exhausted', `A history has at most ${this.count} operations.`);
     }
 
-    const number = mark === undefined ? none : this.#marks.numberOf(mark);
-    if (number === this.#writer.length) this.#writer.push(none);
-    if (number !== none && !isRead(kind)) {
-      if (this.#writer.at(number) !== none) {
+    const number = mark === undefined ? noOperationIndex : this.#marks.numberOf(mark);
+    if (number === this.#writer.length) this.#writer.push(noOperationIndex);
+    if (number !== noOperationIndex && !isRead(kind)) {
+      if (this.#writer.at(number) !== noOperationIndex) {
         throw new HoldfastError('invalid_argument', `"${mark}" is written twice: give each write its own.`);
       }
       this.#writer.set(number, this.count);

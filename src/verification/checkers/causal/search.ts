@@ -1,20 +1,20 @@
-import type { OrderGraph } from './graph.ts';
-import { elementAt, none } from './ints.ts';
+import type { OperationOrderGraph } from './graph.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import { hasUnknownOutcome } from './operation.ts';
 
 /** `back` searches earlier operations, and `on` searches later ones. */
 export type SearchDirection = 'back' | 'on';
 
 /** The kinds of edge between two operations. Higher numbers are the indexes of inferred predecessors. */
-export const sessionEdge = 0;
-export const readEdge = 1;
+export const sessionOrderEdgeKind = 0;
+export const readsFromEdgeKind = 1;
 
 /**
  * A breadth-first search from one operation to earlier or to later ones. A step to any operation of the same
  * session counts as one link. The time is linear in the number of operations.
  */
 export class GraphSearch {
-  readonly #graph: OrderGraph;
+  readonly #graph: OperationOrderGraph;
   readonly #direction: SearchDirection;
   readonly #withInferred: boolean;
   /**
@@ -37,7 +37,7 @@ export class GraphSearch {
 
   /** `withInferred` makes a backward search follow the inferred orders as well as happens-before. */
   constructor(
-    graph: OrderGraph,
+    graph: OperationOrderGraph,
     origin: number,
     direction: SearchDirection,
     { withInferred = false } = {},
@@ -46,17 +46,17 @@ export class GraphSearch {
     this.#graph = graph;
     this.#direction = direction;
     this.#withInferred = withInferred;
-    this.#from = new Int32Array(graph.count).fill(none);
+    this.#from = new Int32Array(graph.count).fill(noOperationIndex);
     this.#how = new Int32Array(graph.count);
     this.#links = new Int32Array(graph.count);
     this.#queue = new Int32Array(graph.count);
     this.#edge = direction === 'back' ? start.slice() : start.slice(1);
-    this.#find(origin, origin, sessionEdge);
+    this.#find(origin, origin, sessionOrderEdgeKind);
     this.#links[origin] = 0;
   }
 
   hasFound(operation: number): boolean {
-    return elementAt(this.#from, operation) !== none;
+    return elementAt(this.#from, operation) !== noOperationIndex;
   }
 
   /** Returns the distance of a found operation from the origin, in links. */
@@ -70,7 +70,7 @@ export class GraphSearch {
   }
 
   /**
-   * Returns the kind of edge that led to an operation: `sessionEdge`, `readEdge`, or an inferred
+   * Returns the kind of edge that led to an operation: `sessionOrderEdgeKind`, `readsFromEdgeKind`, or an inferred
    * predecessor's index.
    */
   how(operation: number): number {
@@ -97,10 +97,10 @@ export class GraphSearch {
 
   #widenBack(operation: number): void {
     this.#widenSessionsBack(operation);
-    for (let index = readEdge; index === readEdge || this.#withInferred; index++) {
+    for (let index = readsFromEdgeKind; index === readsFromEdgeKind || this.#withInferred; index++) {
       const before = this.#graph.predecessor(operation, index);
       if (before === undefined) break;
-      if (before !== none) this.#find(before, operation, index);
+      if (before !== noOperationIndex) this.#find(before, operation, index);
     }
   }
 
@@ -122,7 +122,7 @@ export class GraphSearch {
   #widenSessionBack(session: number, end: number, operation: number): void {
     for (let earlier = elementAt(this.#edge, session); earlier < end; earlier++) {
       if (!hasUnknownOutcome(elementAt(this.#graph.layout.code, earlier)))
-        this.#find(earlier, operation, sessionEdge);
+        this.#find(earlier, operation, sessionOrderEdgeKind);
     }
     this.#edge[session] = Math.max(end, elementAt(this.#edge, session));
   }
@@ -133,7 +133,7 @@ export class GraphSearch {
     if (isOperation && layout.isFinal(operation)) return;
     if (isOperation && !hasUnknownOutcome(elementAt(layout.code, operation)))
       this.#widenSessionOn(operation);
-    for (const read of this.#graph.readersOf(operation)) this.#find(read, operation, readEdge);
+    for (const read of this.#graph.readersOf(operation)) this.#find(read, operation, readsFromEdgeKind);
   }
 
   /** Adds all later operations of the same session, and the final states. */
@@ -141,12 +141,13 @@ export class GraphSearch {
     const { session: sessions, sessionCount, start, count } = this.#graph.layout;
     const session = elementAt(sessions, operation);
     const end = elementAt(this.#edge, session);
-    for (let later = operation + 1; later < end; later++) this.#find(later, operation, sessionEdge);
+    for (let later = operation + 1; later < end; later++)
+      this.#find(later, operation, sessionOrderEdgeKind);
     this.#edge[session] = Math.min(operation + 1, end);
 
     if (this.#hasFoundFinals) return;
     for (let read = elementAt(start, sessionCount); read < count; read++)
-      this.#find(read, operation, sessionEdge);
+      this.#find(read, operation, sessionOrderEdgeKind);
     this.#hasFoundFinals = true;
   }
 

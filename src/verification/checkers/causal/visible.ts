@@ -1,5 +1,5 @@
 import { groupIndexes } from './grouping.ts';
-import { elementAt, none } from './ints.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 
 /**
@@ -7,7 +7,7 @@ import type { SessionOrderedHistory } from './layout.ts';
  * last write of a run that a clock covers matters, since the earlier ones precede it in every possible order.
  * A cursor in each run finds that write, and only moves forward while clocks grow.
  */
-export class VisibleWrites {
+export class WriteVisibilityIndex {
   /** The range of runs for each key: from `first[key]` up to, but excluding, `first[key + 1]`. */
   readonly first: Int32Array;
   /** The session of each run, which is the sequence of writes to one key that are visible in one session. */
@@ -32,8 +32,8 @@ export class VisibleWrites {
 
     this.first = new Int32Array(layout.keyCount + 1);
     const start: number[] = [];
-    let key = none;
-    let session = none;
+    let key = noOperationIndex;
+    let session = noOperationIndex;
 
     for (const [place, operation] of this.where.entries()) {
       const isSameKey = key === elementAt(layout.key, operation);
@@ -68,12 +68,12 @@ export class VisibleWrites {
     let cursor = elementAt(this.#cursor, run);
     while (cursor < end && elementAt(this.where, cursor) <= entry) cursor++;
     this.#cursor[run] = cursor;
-    return cursor === elementAt(this.start, run) ? none : elementAt(this.writes, cursor - 1);
+    return cursor === elementAt(this.start, run) ? noOperationIndex : elementAt(this.writes, cursor - 1);
   }
 
   /** The write `count` places after the one that `reach` found, or `none` past the end. */
   after(run: number, count: number): number {
     const place = elementAt(this.#cursor, run) + count - 1;
-    return place < elementAt(this.start, run + 1) ? elementAt(this.writes, place) : none;
+    return place < elementAt(this.start, run + 1) ? elementAt(this.writes, place) : noOperationIndex;
   }
 }

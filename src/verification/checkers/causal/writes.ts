@@ -1,24 +1,29 @@
-import { elementAt, none } from './ints.ts';
+import { elementAt, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 import { hasUnknownOutcome, isRead, operationCodes } from './operation.ts';
-import { VisibleWrites } from './visible.ts';
+import { WriteVisibilityIndex } from './visible.ts';
 
 /** The acknowledged writes, which are visible from their place in their session. */
-export function acknowledgedWrites(layout: SessionOrderedHistory): VisibleWrites {
+export function acknowledgedWrites(layout: SessionOrderedHistory): WriteVisibilityIndex {
   const isSeen = (operation: number): boolean =>
     !isRead(elementAt(layout.code, operation)) && !hasUnknownOutcome(elementAt(layout.code, operation));
-  return new VisibleWrites(layout, layout.filter(isSeen));
+  return new WriteVisibilityIndex(layout, layout.filter(isSeen));
 }
 
 /** Returns the writes with an unknown outcome, which become visible only at the reads that saw them. */
-export function unknownWrites(layout: SessionOrderedHistory, source: Int32Array): VisibleWrites {
+export function writesWithUnknownOutcome(
+  layout: SessionOrderedHistory,
+  source: Int32Array,
+): WriteVisibilityIndex {
   const readAt = layout.filter((operation) => {
     const write = elementAt(source, operation);
     const isSeen =
-      write !== none && write < layout.count && hasUnknownOutcome(elementAt(layout.code, write));
+      write !== noOperationIndex &&
+      write < layout.count &&
+      hasUnknownOutcome(elementAt(layout.code, write));
     return isSeen && !layout.isFinal(operation);
   });
-  return new VisibleWrites(layout, readAt, source);
+  return new WriteVisibilityIndex(layout, readAt, source);
 }
 
 export type DeleteIndex = ReturnType<typeof indexDeletes>;
@@ -27,7 +32,7 @@ export type DeleteIndex = ReturnType<typeof indexDeletes>;
 export function indexDeletes(layout: SessionOrderedHistory) {
   const ofKind = (kind: number) => layout.filter((operation) => elementAt(layout.code, operation) === kind);
   return {
-    acknowledged: new VisibleWrites(layout, ofKind(operationCodes.delete)),
+    acknowledged: new WriteVisibilityIndex(layout, ofKind(operationCodes.delete)),
     unknown: Map.groupBy(ofKind(operationCodes.unknownDelete), (operation) =>
       elementAt(layout.key, operation),
     ),

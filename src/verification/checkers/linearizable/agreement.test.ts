@@ -5,13 +5,13 @@ import type { Model } from './model.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import {
   linearizabilityModels,
+  randomAtomicKeyValueStore,
+  randomAtomicRegister,
+  randomAtomicTicketCounter,
   randomHistory,
-  randomRegister,
-  randomStore,
-  randomTickets,
 } from './testing/random-history.ts';
 import { isLinearizable } from './testing/reference.ts';
-import { wholeStoreModel } from './testing/whole-store.ts';
+import { unpartitionedKeyValueModel } from './testing/whole-store.ts';
 
 const seeds = 10_000;
 
@@ -21,14 +21,29 @@ describe('the linearizability checker agrees with the reference definition', () 
       'randomRegister',
       linearizabilityModels.register,
       linearizabilityModels.register,
-      randomRegister,
+      randomAtomicRegister,
     ));
   it('agrees with the reference on a store split by key', () =>
-    agree('randomStore', linearizabilityModels.store, wholeStoreModel, randomStore));
+    agree(
+      'randomStore',
+      linearizabilityModels.store,
+      unpartitionedKeyValueModel,
+      randomAtomicKeyValueStore,
+    ));
   it('agrees with the reference on histories of an unpartitioned key-value store', () =>
-    agree('randomStore', wholeStoreModel, wholeStoreModel, randomStore));
+    agree(
+      'randomStore',
+      unpartitionedKeyValueModel,
+      unpartitionedKeyValueModel,
+      randomAtomicKeyValueStore,
+    ));
   it('agrees with the reference on histories of a ticket counter', () =>
-    agree('randomTickets', linearizabilityModels.tickets, linearizabilityModels.tickets, randomTickets));
+    agree(
+      'randomTickets',
+      linearizabilityModels.tickets,
+      linearizabilityModels.tickets,
+      randomAtomicTicketCounter,
+    ));
 });
 
 function agree<State, Whole, Input, Output>(

@@ -5,13 +5,13 @@ import { type RegisterInput, type RegisterOutput, registerModel } from './models
 import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
 import { simulateAtomicHistory } from './testing/atomic-object.ts';
-import { parseDrawnHistory, parseRegisterCall } from './testing/drawn.ts';
-import { AtomicRegister, AtomicStore, AtomicTickets } from './testing/objects.ts';
+import { parseAsciiHistoryDiagram, parseRegisterCall } from './testing/drawn.ts';
+import { AtomicKeyValueStore, AtomicRegister, AtomicTicketCounter } from './testing/objects.ts';
 
 const large = { seed: 7, clients: 10, operations: 100_000, lostShare: 0.01, takesMsMax: 100 };
 
 describe('a history of 100,000 operations by ten clients', () => {
-  const history = simulateAtomicHistory(new AtomicStore(100), large);
+  const history = simulateAtomicHistory(new AtomicKeyValueStore(100), large);
 
   it('a large history is linearizable for an atomic store of 100 keys', () => {
     expect(checkLinearizable(keyValueModel, history), 'seed 7').toEqual({ type: 'linearizable' });
@@ -32,7 +32,7 @@ describe('a history of 100,000 operations by ten clients', () => {
   it('a large history is linearizable for an atomic register and an atomic counter', () => {
     const register = simulateAtomicHistory(new AtomicRegister(50), { ...large, lostShare: 0 });
     expect(checkLinearizable(registerModel(), register), 'seed 7').toEqual({ type: 'linearizable' });
-    const tickets = simulateAtomicHistory(new AtomicTickets(150_000), large);
+    const tickets = simulateAtomicHistory(new AtomicTicketCounter(150_000), large);
     expect(checkLinearizable(ticketModel(), tickets), 'seed 7').toEqual({ type: 'linearizable' });
   });
 });
@@ -41,8 +41,11 @@ describe('the step budget', () => {
   // Concurrent compare-and-swaps, followed by a read of a value that they have overwritten.
   const row = (client: string, text: string): string => `${client}: |${text.padEnd(20)}|`;
   const swaps = Array.from({ length: 9 }, (_, index) => row(`c${index}`, `cas ${index} ${index + 1} done`));
-  const right = parseDrawnHistory([row('a', 'write 0'), ...swaps].join('\n'), parseRegisterCall);
-  const wrong = [...right, ...parseDrawnHistory('b:                         |read 5|', parseRegisterCall)];
+  const right = parseAsciiHistoryDiagram([row('a', 'write 0'), ...swaps].join('\n'), parseRegisterCall);
+  const wrong = [
+    ...right,
+    ...parseAsciiHistoryDiagram('b:                         |read 5|', parseRegisterCall),
+  ];
 
   it('the step budget makes the verdict undecided when it is exhausted', () => {
     const verdict = checkLinearizable(registerModel(), wrong, { stepsMax: 5 });
@@ -64,7 +67,7 @@ describe('the step budget', () => {
 
   it('the step budget is shared between partitions, so an undecided one does not hide a violation', () => {
     const undecided = ofKey('x', right);
-    const stale = ofKey('y', parseDrawnHistory('z: |read 4|', parseRegisterCall));
+    const stale = ofKey('y', parseAsciiHistoryDiagram('z: |read 4|', parseRegisterCall));
     expect(checkLinearizable(keyValueModel, undecided, { stepsMax: 6 }).type).toBe('undecided');
     const verdict = checkLinearizable(keyValueModel, [...undecided, ...stale], { stepsMax: 6 });
     expect(verdict.type).toBe('not-linearizable');

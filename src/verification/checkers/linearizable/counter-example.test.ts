@@ -4,8 +4,8 @@ import { type RegisterInput, type RegisterOutput, registerModel } from './models
 import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
 import { LinearizationSearch } from './search.ts';
-import { parseDrawnHistory, parseRegisterCall } from './testing/drawn.ts';
-import { linearizabilityModels, randomHistory, randomRegister } from './testing/random-history.ts';
+import { parseAsciiHistoryDiagram, parseRegisterCall } from './testing/drawn.ts';
+import { linearizabilityModels, randomAtomicRegister, randomHistory } from './testing/random-history.ts';
 import { isLinearizable } from './testing/reference.ts';
 
 const seeds = 2_000;
@@ -106,7 +106,7 @@ it('prints an operation of the longest linearization without a response that con
 
 it('every counter-example is non-linearizable on its own', () => {
   for (let seed = 0; seed < seeds; seed++) {
-    const history = randomHistory(seed, randomRegister);
+    const history = randomHistory(seed, randomAtomicRegister);
     if (isLinearizable(linearizabilityModels.register, history)) continue;
     const { operations, lines } = toldOf(history);
     const text = `randomHistory(${seed}, registerOf):\n${lines.join('\n')}`;
@@ -115,7 +115,7 @@ it('every counter-example is non-linearizable on its own', () => {
 });
 
 function told(picture: string): readonly string[] {
-  return toldOf(parseDrawnHistory(picture, parseRegisterCall)).lines;
+  return toldOf(parseAsciiHistoryDiagram(picture, parseRegisterCall)).lines;
 }
 
 function toldOf(

@@ -1,8 +1,13 @@
-import { drawOperations, truncateText } from './diagram.ts';
+import { drawOperationTimeline, truncateText } from './diagram.ts';
 import { limits } from './limits.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
-import { asPending, CounterExampleShrinker, stuckOperationOf, type UnsatisfiableCore } from './shrink.ts';
+import {
+  asPendingOperation,
+  CounterExampleShrinker,
+  firstUnlinearizedOperation,
+  type NonLinearizableSubset,
+} from './shrink.ts';
 
 export interface CounterExample<Input, Output> {
   /** A few operations that are not linearizable, in the order of their calls. */
@@ -28,7 +33,7 @@ export function buildCounterExample<State, Input, Output>(
   const explained = new Set([...core.kept, ...core.best]);
   const shown = explained.size <= limits.drawnMax ? explained : core.kept;
   const operations = [...shown].sort((one, other) => one.callMs - other.callMs);
-  const stuck = stuckOperationOf(core);
+  const stuck = firstUnlinearizedOperation(core);
 
   const nameOf = ({ client, input, answer }: TimedOperation<Input, Output>): string =>
     `${truncateText(client)} ${truncateText(model.describe(input, answer))}`;
@@ -38,7 +43,7 @@ export function buildCounterExample<State, Input, Output>(
   const lines = [headline(operations.length, part.length - operations.length)];
   if (drawn.length < operations.length) lines.push(`  The last ${drawn.length}:`);
 
-  const diagram = drawOperations(drawn, ({ input, answer }) => model.describe(input, answer));
+  const diagram = drawOperationTimeline(drawn, ({ input, answer }) => model.describe(input, answer));
   for (const line of diagram) lines.push(`  ${line}`);
 
   const lastNames = order.slice(-limits.namedMax - 1).map(nameOf);
@@ -67,13 +72,13 @@ function fits(names: readonly string[], state: string): string {
  */
 function replay<State, Input, Output>(
   model: Model<State, Input, Output>,
-  { best, kept }: UnsatisfiableCore<Input, Output>,
+  { best, kept }: NonLinearizableSubset<Input, Output>,
 ): { readonly order: readonly TimedOperation<Input, Output>[]; readonly state: State } {
   const order: TimedOperation<Input, Output>[] = [];
   let state = model.initial();
   for (const operation of best) {
     const { input, answer } = operation;
-    order.push(model.step(state, input, answer) === undefined ? asPending(operation) : operation);
+    order.push(model.step(state, input, answer) === undefined ? asPendingOperation(operation) : operation);
     state = model.step(state, input, kept.has(operation) ? answer : undefined) as State;
   }
   return { order, state };

@@ -12,7 +12,7 @@ type Operation = TimedOperation<unknown, unknown>;
  *     a   |-write 1--|          |-read 2---|
  *     b       |-write 2 ...
  */
-export function drawOperations<Drawn extends Operation>(
+export function drawOperationTimeline<Drawn extends Operation>(
   operations: readonly Drawn[],
   describe: (operation: Drawn) => string,
 ): readonly string[] {

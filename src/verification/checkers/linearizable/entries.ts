@@ -1,4 +1,4 @@
-import { elementAt, none } from '../causal/ints.ts';
+import { elementAt, noOperationIndex } from '../causal/ints.ts';
 import type { TimedOperation } from './operation.ts';
 
 interface Event {
@@ -13,7 +13,7 @@ interface Event {
  * another operation had returned. Entries are numbered in time order. An operation without a response has a
  * time, but no entry in the list.
  */
-export class CallReturnList {
+export class CallReturnLinkedList {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   /** For a call, its return; for any other entry, `none`. */
@@ -27,8 +27,8 @@ export class CallReturnList {
     this.#end = events.length + 1;
     this.#next = new Int32Array(this.#end + 1);
     this.#previous = new Int32Array(this.#end + 1);
-    this.#returnOf = new Int32Array(this.#end + 1).fill(none);
-    this.#operationOf = new Int32Array(this.#end + 1).fill(none);
+    this.#returnOf = new Int32Array(this.#end + 1).fill(noOperationIndex);
+    this.#operationOf = new Int32Array(this.#end + 1).fill(noOperationIndex);
     this.#callOf = new Int32Array(operations.length);
 
     let last = 0;
@@ -59,7 +59,7 @@ export class CallReturnList {
 
   /** Whether the entry is a call. The first return ends the calls that may come next. */
   isCall(entry: number): boolean {
-    return elementAt(this.#returnOf, entry) !== none;
+    return elementAt(this.#returnOf, entry) !== noOperationIndex;
   }
 
   operationOf(entry: number): number {

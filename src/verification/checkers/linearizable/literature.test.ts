@@ -2,7 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { checkLinearizable } from './check.ts';
 import { registerModel } from './models/register.ts';
 import { ticketModel } from './models/tickets.ts';
-import { parseDrawnHistory, parseQueueCall, parseRegisterCall, parseTicketCall } from './testing/drawn.ts';
+import {
+  parseAsciiHistoryDiagram,
+  parseQueueCall,
+  parseRegisterCall,
+  parseTicketCounterCall,
+} from './testing/drawn.ts';
 import { queueModel } from './testing/queue.ts';
 
 const right = 'linearizable';
@@ -39,7 +44,9 @@ describe("a queue, after Herlihy and Wing's first examples (1990)", () => {
       b:     |enqueue y|   |dequeue y|`,
     ],
   ])('%s', (_, type, picture) => {
-    expect(checkLinearizable(queueModel, parseDrawnHistory(picture, parseQueueCall)).type).toBe(type);
+    expect(checkLinearizable(queueModel, parseAsciiHistoryDiagram(picture, parseQueueCall)).type).toBe(
+      type,
+    );
   });
 });
 
@@ -110,9 +117,9 @@ describe('a register', () => {
       b:         |read nothing|`,
     ],
   ])('gets the right verdict: %s', (_, type, picture) => {
-    expect(checkLinearizable(registerModel(), parseDrawnHistory(picture, parseRegisterCall)).type).toBe(
-      type,
-    );
+    expect(
+      checkLinearizable(registerModel(), parseAsciiHistoryDiagram(picture, parseRegisterCall)).type,
+    ).toBe(type);
   });
 });
 
@@ -161,9 +168,9 @@ describe('an operation without a response', () => {
       b:                           |cas 2 3 done|`,
     ],
   ])('%s', (_, type, picture) => {
-    expect(checkLinearizable(registerModel(), parseDrawnHistory(picture, parseRegisterCall)).type).toBe(
-      type,
-    );
+    expect(
+      checkLinearizable(registerModel(), parseAsciiHistoryDiagram(picture, parseRegisterCall)).type,
+    ).toBe(type);
   });
 });
 
@@ -181,6 +188,8 @@ describe('numbered tickets', () => {
     ],
     ['may have refusals in between', right, 'a: |order 0|  |order refused|  |order 1|'],
   ])('%s', (_, type, picture) => {
-    expect(checkLinearizable(ticketModel(), parseDrawnHistory(picture, parseTicketCall)).type).toBe(type);
+    expect(
+      checkLinearizable(ticketModel(), parseAsciiHistoryDiagram(picture, parseTicketCounterCall)).type,
+    ).toBe(type);
   });
 });

@@ -1,7 +1,7 @@
 import { limits } from './limits.ts';
 
 /** The configurations that a search has visited, as exact strings, in bounded memory. */
-export class VisitedConfigurations {
+export class VisitedSearchStates {
   readonly #seen = new Set<string>();
   readonly #bytesMax: number;
   #bytes = 0;

@@ -6,46 +6,56 @@ import type { TimedOperation } from './operation.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import {
   type HistoryMutation,
-  registerMutations,
-  storeMutations,
-  ticketMutations,
+  keyValueHistoryMutations,
+  registerHistoryMutations,
+  ticketHistoryMutations,
 } from './testing/mutations.ts';
 import {
   linearizabilityModels,
   linearizableHistory,
-  randomRegister,
-  randomStore,
-  randomTickets,
+  randomAtomicKeyValueStore,
+  randomAtomicRegister,
+  randomAtomicTicketCounter,
 } from './testing/random-history.ts';
 import { isLinearizable } from './testing/reference.ts';
-import { wholeStoreModel } from './testing/whole-store.ts';
+import { unpartitionedKeyValueModel } from './testing/whole-store.ts';
 
 const seedsMax = 10_000;
 /** The number of non-linearizable histories to test for each mutation. */
 const wanted = 200;
 
-describe.each(registerMutations)('a register: $name', (mutation) => {
+describe.each(registerHistoryMutations)('a register: $name', (mutation) => {
   it('the mutation is detected', () =>
-    isFound(mutation, linearizabilityModels.register, linearizabilityModels.register, randomRegister));
+    isFound(
+      mutation,
+      linearizabilityModels.register,
+      linearizabilityModels.register,
+      randomAtomicRegister,
+    ));
 });
 
-describe.each(storeMutations)('a store: $name', (mutation) => {
+describe.each(keyValueHistoryMutations)('a store: $name', (mutation) => {
   it('the mutation is detected', () =>
-    isFound(mutation, linearizabilityModels.store, wholeStoreModel, randomStore));
+    isFound(mutation, linearizabilityModels.store, unpartitionedKeyValueModel, randomAtomicKeyValueStore));
 });
 
-describe.each(ticketMutations)('tickets: $name', (mutation) => {
+describe.each(ticketHistoryMutations)('tickets: $name', (mutation) => {
   it('the mutation is detected', () =>
-    isFound(mutation, linearizabilityModels.tickets, linearizabilityModels.tickets, randomTickets));
+    isFound(
+      mutation,
+      linearizabilityModels.tickets,
+      linearizabilityModels.tickets,
+      randomAtomicTicketCounter,
+    ));
 });
 
 it('accepts unmutated histories of a register, a store and a counter', () => {
   for (let seed = 0; seed < 500; seed++) {
     const text = `rightHistory(new Prng(${seed}), ...)`;
     const verdicts = [
-      checkLinearizable(linearizabilityModels.register, historyOf(seed, randomRegister)),
-      checkLinearizable(linearizabilityModels.store, historyOf(seed, randomStore)),
-      checkLinearizable(linearizabilityModels.tickets, historyOf(seed, randomTickets)),
+      checkLinearizable(linearizabilityModels.register, historyOf(seed, randomAtomicRegister)),
+      checkLinearizable(linearizabilityModels.store, historyOf(seed, randomAtomicKeyValueStore)),
+      checkLinearizable(linearizabilityModels.tickets, historyOf(seed, randomAtomicTicketCounter)),
     ];
     expect(verdicts, text).toEqual(verdicts.map(() => ({ type: 'linearizable' })));
   }

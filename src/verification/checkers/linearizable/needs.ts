@@ -8,7 +8,7 @@ import type { PendingOperations } from './pending.ts';
  * that are waiting to be placed. If all pending operations overwrite, their resulting states are fixed, so
  * the responses that each could explain are computed once.
  */
-export class PendingDependencies<State, Input, Output> {
+export class PendingOperationDependencies<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly TimedOperation<Input, Output>[];
   readonly #all: readonly number[];

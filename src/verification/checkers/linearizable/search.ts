@@ -1,13 +1,13 @@
 import { must } from '../../../foundation/std/index.ts';
-import { none } from '../causal/ints.ts';
-import { CallReturnList } from './entries.ts';
-import { VisitedConfigurations } from './memo.ts';
+import { noOperationIndex } from '../causal/ints.ts';
+import { CallReturnLinkedList } from './entries.ts';
+import { VisitedSearchStates } from './memo.ts';
 import type { Effect, Model } from './model.ts';
-import { PendingDependencies } from './needs.ts';
+import { PendingOperationDependencies } from './needs.ts';
 import type { TimedOperation } from './operation.ts';
 import { PendingOperations } from './pending.ts';
 
-export type SearchResult = 'linearizable' | 'not-linearizable' | 'undecided';
+export type LinearizationSearchResult = 'linearizable' | 'not-linearizable' | 'undecided';
 
 /** One step of the search: an operation that has been appended to the order being tried. */
 interface Move<State> {
@@ -35,10 +35,10 @@ export class LinearizationSearch<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly TimedOperation<Input, Output>[];
   readonly #effects: readonly Effect[];
-  readonly #list: CallReturnList;
+  readonly #list: CallReturnLinkedList;
   readonly #pending: PendingOperations<Input, Output>;
-  readonly #needs: PendingDependencies<State, Input, Output>;
-  readonly #memo = new VisitedConfigurations();
+  readonly #needs: PendingOperationDependencies<State, Input, Output>;
+  readonly #memo = new VisitedSearchStates();
   readonly #moves: Move<State>[] = [];
   #state: State;
   #key: string;
@@ -57,9 +57,9 @@ export class LinearizationSearch<State, Input, Output> {
     this.#model = model;
     this.#operations = operations;
     this.#effects = operations.map(({ input, answer }) => model.effect(input, answer));
-    this.#list = new CallReturnList(operations);
+    this.#list = new CallReturnLinkedList(operations);
     this.#pending = new PendingOperations(model, operations, (operation) => this.#list.callOf(operation));
-    this.#needs = new PendingDependencies(model, operations, this.#pending);
+    this.#needs = new PendingOperationDependencies(model, operations, this.#pending);
     this.#state = model.initial();
     this.#key = model.stateKey(this.#state);
     this.#settle();
@@ -72,11 +72,11 @@ export class LinearizationSearch<State, Input, Output> {
 
   /** The longest order tried so far, as indexes into the given operations. */
   get best(): readonly number[] {
-    const last = this.#best.findLastIndex(({ group }) => group === none);
+    const last = this.#best.findLastIndex(({ group }) => group === noOperationIndex);
     return this.#best.slice(0, last + 1).map(({ operation }) => operation);
   }
 
-  run(stepsMax: number): SearchResult {
+  run(stepsMax: number): LinearizationSearchResult {
     while (!this.#list.isEmpty) {
       if (this.steps > stepsMax) return 'undecided';
       if (!this.#advance() && !this.#backtrack()) return 'not-linearizable';
@@ -90,7 +90,7 @@ export class LinearizationSearch<State, Input, Output> {
    */
   #advance(): boolean {
     for (; this.#list.isCall(this.#cursor); this.#cursor = this.#list.after(this.#cursor)) {
-      if (this.#try(this.#list.operationOf(this.#cursor), none)) return true;
+      if (this.#try(this.#list.operationOf(this.#cursor), noOperationIndex)) return true;
     }
 
     for (const group of this.#needs.groupsFor(this.#waiting())) {
@@ -107,7 +107,8 @@ export class LinearizationSearch<State, Input, Output> {
   #try(operation: number, group: number): boolean {
     const { input, answer } = this.#at(operation);
     const effect = this.#effectOf(operation);
-    const isRedundant = effect === 'overwrites' && (this.#moves.at(-1)?.group ?? none) !== none;
+    const isRedundant =
+      effect === 'overwrites' && (this.#moves.at(-1)?.group ?? noOperationIndex) !== noOperationIndex;
     // Skip redundant operations and read-only ones. A read-only operation that fits would already have been
     // placed.
     if (effect === 'observes' || isRedundant) return false;
@@ -117,7 +118,7 @@ export class LinearizationSearch<State, Input, Output> {
     if (state === undefined) return false;
 
     const key = this.#model.stateKey(state);
-    if (group !== none && key === this.#key) return false;
+    if (group !== noOperationIndex && key === this.#key) return false;
 
     const cursor = this.#cursor;
     const groupBefore = this.#group;
@@ -157,7 +158,8 @@ export class LinearizationSearch<State, Input, Output> {
 
       const { input, answer } = this.#at(operation);
       this.#steps++;
-      if (this.#model.step(this.#state, input, answer) !== undefined) this.#push(operation, none, true);
+      if (this.#model.step(this.#state, input, answer) !== undefined)
+        this.#push(operation, noOperationIndex, true);
     }
 
     this.#cursor = this.#list.first;
@@ -174,7 +176,7 @@ export class LinearizationSearch<State, Input, Output> {
     const { operation, group } = move;
     this.#cursor = this.#list.first;
     this.#group = 0;
-    if (group === none) this.#cursor = this.#list.after(this.#list.callOf(operation));
+    if (group === noOperationIndex) this.#cursor = this.#list.after(this.#list.callOf(operation));
     else {
       while (this.#list.isCall(this.#cursor)) this.#cursor = this.#list.after(this.#cursor);
       this.#group = group + 1;
@@ -184,7 +186,7 @@ export class LinearizationSearch<State, Input, Output> {
 
   #push(operation: number, group: number, isForced: boolean): void {
     this.#moves.push({ operation, group, isForced, before: this.#state, keyBefore: this.#key });
-    if (group === none) {
+    if (group === noOperationIndex) {
       this.#list.lift(operation);
       this.#placed++;
     } else {
@@ -198,7 +200,7 @@ export class LinearizationSearch<State, Input, Output> {
     for (;;) {
       const move = this.#moves.pop();
       if (move === undefined) return undefined;
-      if (move.group === none) {
+      if (move.group === noOperationIndex) {
         this.#list.unlift(move.operation);
         this.#placed--;
       } else {

@@ -3,25 +3,25 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
 import { LinearizationSearch } from './search.ts';
-import { asPending, CounterExampleShrinker } from './shrink.ts';
+import { asPendingOperation, CounterExampleShrinker } from './shrink.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import {
   linearizabilityModels,
+  randomAtomicKeyValueStore,
+  randomAtomicRegister,
+  randomAtomicTicketCounter,
   randomHistory,
-  randomRegister,
-  randomStore,
-  randomTickets,
 } from './testing/random-history.ts';
-import { isLinearizable, longestOrder } from './testing/reference.ts';
+import { isLinearizable, longestLinearizablePrefixLength } from './testing/reference.ts';
 
 const seeds = 1_500;
 
 it('shrinks a register history to a minimal violation', () =>
-  holds('randomRegister', linearizabilityModels.register, randomRegister));
+  holds('randomRegister', linearizabilityModels.register, randomAtomicRegister));
 it('shrinks a store history to a minimal violation', () =>
-  holds('randomStore', linearizabilityModels.store, randomStore));
+  holds('randomStore', linearizabilityModels.store, randomAtomicKeyValueStore));
 it('shrinks a ticket history to a minimal violation', () =>
-  holds('randomTickets', linearizabilityModels.tickets, randomTickets));
+  holds('randomTickets', linearizabilityModels.tickets, randomAtomicTicketCounter));
 
 function holds<State, Input, Output>(
   name: string,
@@ -52,7 +52,7 @@ function check<State, Input, Output>(
 ): void {
   const { kept, best } = new CounterExampleShrinker(model, part, longest).run();
   const withKept = (isKept: (operation: TimedOperation<Input, Output>) => boolean) =>
-    part.map((operation) => (isKept(operation) ? operation : asPending(operation)));
+    part.map((operation) => (isKept(operation) ? operation : asPendingOperation(operation)));
   expect(
     isLinearizable(
       model,
@@ -69,13 +69,13 @@ function check<State, Input, Output>(
   }
   const answered = best.filter((each) => kept.has(each) && each.answer !== undefined);
   expect(answered.length, text).toBe(
-    longestOrder(
+    longestLinearizablePrefixLength(
       model,
       withKept((each) => kept.has(each)),
     ),
   );
   const states: (State | undefined)[] = [model.initial()];
-  for (const { input, answer } of best.map((each) => (kept.has(each) ? each : asPending(each)))) {
+  for (const { input, answer } of best.map((each) => (kept.has(each) ? each : asPendingOperation(each)))) {
     states.push(model.step(states.at(-1) as State, input, answer));
   }
   expect(states, text).not.toContain(undefined);

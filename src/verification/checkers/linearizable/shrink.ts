@@ -8,7 +8,7 @@ import { LinearizationSearch } from './search.ts';
  * A subset of operations that cannot be linearized, whatever the outcomes of the other operations in its part
  * of the history.
  */
-export interface UnsatisfiableCore<Input, Output> {
+export interface NonLinearizableSubset<Input, Output> {
   readonly kept: ReadonlySet<TimedOperation<Input, Output>>;
   /** The longest valid order of the kept operations, including the pending operations that it needs. */
   readonly best: readonly TimedOperation<Input, Output>[];
@@ -23,7 +23,7 @@ export interface UnsatisfiableCore<Input, Output> {
 export class CounterExampleShrinker<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #part: readonly TimedOperation<Input, Output>[];
-  #core: UnsatisfiableCore<Input, Output>;
+  #core: NonLinearizableSubset<Input, Output>;
   #stepsLeft: number = limits.shrinkStepsMax;
 
   /** @param best The longest valid linearization that the search found for this part of the history. */
@@ -37,7 +37,7 @@ export class CounterExampleShrinker<State, Input, Output> {
     this.#core = this.#coreOf(part, best);
   }
 
-  run(): UnsatisfiableCore<Input, Output> {
+  run(): NonLinearizableSubset<Input, Output> {
     this.#narrow();
     // Read-only operations are removed first, because pending operations then have fewer results to explain.
     this.#minimize(({ input, answer }) => this.#model.effect(input, answer) === 'observes');
@@ -50,7 +50,7 @@ export class CounterExampleShrinker<State, Input, Output> {
    * one that cannot be linearized.
    */
   #narrow(): void {
-    const { returnMs } = must(stuckOperationOf(this.#core).answer, 'an answer');
+    const { returnMs } = must(firstUnlinearizedOperation(this.#core).answer, 'an answer');
     const called = this.#part
       .filter(({ callMs }) => callMs <= returnMs)
       .sort((one, other) => one.callMs - other.callMs);
@@ -89,7 +89,7 @@ export class CounterExampleShrinker<State, Input, Output> {
     const kept = new Set(operations);
     const search = new LinearizationSearch(
       this.#model,
-      this.#part.map((operation) => (kept.has(operation) ? operation : asPending(operation))),
+      this.#part.map((operation) => (kept.has(operation) ? operation : asPendingOperation(operation))),
     );
 
     const finding = search.run(this.#stepsLeft * limits.shrinkTryShare);
@@ -103,7 +103,7 @@ export class CounterExampleShrinker<State, Input, Output> {
   #coreOf(
     kept: readonly TimedOperation<Input, Output>[],
     best: readonly number[],
-  ): UnsatisfiableCore<Input, Output> {
+  ): NonLinearizableSubset<Input, Output> {
     return {
       kept: new Set(kept),
       best: best.map((index) => must(this.#part[index], 'an operation')),
@@ -112,10 +112,10 @@ export class CounterExampleShrinker<State, Input, Output> {
 }
 
 /** Returns the operation that had to follow the longest order: the remaining one that returned first. */
-export function stuckOperationOf<Input, Output>({
+export function firstUnlinearizedOperation<Input, Output>({
   kept,
   best,
-}: UnsatisfiableCore<Input, Output>): TimedOperation<Input, Output> {
+}: NonLinearizableSubset<Input, Output>): TimedOperation<Input, Output> {
   const returnOf = ({ answer }: TimedOperation<Input, Output>): number =>
     must(answer, 'an answer').returnMs;
   const placed = new Set(best);
@@ -125,7 +125,9 @@ export function stuckOperationOf<Input, Output>({
 }
 
 /** Returns a copy of the operation without its response, so that its outcome is unknown. */
-export function asPending<Input, Output>(operation: TimedOperation<Input, Output>): typeof operation {
+export function asPendingOperation<Input, Output>(
+  operation: TimedOperation<Input, Output>,
+): typeof operation {
   const { client, callMs, input } = operation;
   return { client, callMs, input };
 }

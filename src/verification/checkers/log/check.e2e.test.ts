@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkLog, type LogCheckOptions } from './check.ts';
 import type { Append, FinalLog, LogHistory, NumberRead } from './history.ts';
-import { correctHistory } from './testing/model-log.ts';
+import { generateValidLogHistory } from './testing/model-log.ts';
 
 const append = (client: string, callMs: number, toy: string, output?: number | 'failed'): Append => ({
   client,
@@ -145,7 +145,7 @@ it('rejects an operation that returns before its call', () => {
 
 it('checks 200,000 operations within five seconds, and finds one violation among them', () => {
   const options = { seed: 1, clients: 50, operations: 200_000, lostShare: 0.01, takesMsMax: 20 };
-  const history = correctHistory(options, 1_000_000_000, 0.01);
+  const history = generateValidLogHistory(options, 1_000_000_000, 0.01);
   const startMs = performance.now();
   expect(checkLog(history), 'seed 1').toEqual({ ok: true });
   expect(performance.now() - startMs).toBeLessThan(5_000);

@@ -1,9 +1,9 @@
-import { findDuplicateNumber, findWrongContent } from './contents.ts';
-import { agreedLog } from './finals.ts';
+import { findDuplicateEntryNumber, findEntryContentMismatch } from './contents.ts';
+import { reconcileReplicaLogs } from './finals.ts';
 import { type LogHistory, validateHistory } from './history.ts';
-import { entryObservationsOf } from './observations.ts';
+import { logEntryObservationsOf } from './observations.ts';
 import { findRealTimeViolation } from './real-time.ts';
-import { findUnexplainedEntry } from './unexplained.ts';
+import { findPhantomLogEntry } from './unexplained.ts';
 import type { LogViolation } from './violation.ts';
 
 export type LogVerdict = { readonly ok: true } | { readonly ok: false; readonly violation: LogViolation };
@@ -27,16 +27,16 @@ export function checkLog(history: LogHistory, options: LogCheckOptions = {}): Lo
   const { firstNumber = 0, isForeign = () => false } = options;
   validateHistory(history);
 
-  const log = agreedLog(history.finals);
+  const log = reconcileReplicaLogs(history.finals);
   if (log !== undefined && 'kind' in log) return { ok: false, violation: log };
 
-  const observations = entryObservationsOf(history);
+  const observations = logEntryObservationsOf(history);
   const violation =
-    findDuplicateNumber(observations) ??
-    findWrongContent(observations, log) ??
+    findDuplicateEntryNumber(observations) ??
+    findEntryContentMismatch(observations, log) ??
     findRealTimeViolation(observations, firstNumber) ??
     (log === undefined
       ? undefined
-      : findUnexplainedEntry(history.appends, observations, log, { firstNumber, isForeign }));
+      : findPhantomLogEntry(history.appends, observations, log, { firstNumber, isForeign }));
   return violation === undefined ? { ok: true } : { ok: false, violation };
 }

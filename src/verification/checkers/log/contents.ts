@@ -1,10 +1,12 @@
 import type { LogEntry } from './history.ts';
-import { type EntryObservation, isAppend } from './observations.ts';
+import { isAppend, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /** Checks that no number was assigned twice. `observations` must be sorted by number. */
-export function findDuplicateNumber(observations: readonly EntryObservation[]): LogViolation | undefined {
-  let last: EntryObservation | undefined;
+export function findDuplicateEntryNumber(
+  observations: readonly LogEntryObservation[],
+): LogViolation | undefined {
+  let last: LogEntryObservation | undefined;
   for (const observation of observations) {
     if (!isAppend(observation)) continue;
     if (last?.number === observation.number) {
@@ -20,11 +22,11 @@ export function findDuplicateNumber(observations: readonly EntryObservation[]): 
  * Checks that every number holds the entry that clients saw there. Without a log, their observations are
  * compared with each other.
  */
-export function findWrongContent(
-  observations: readonly EntryObservation[],
+export function findEntryContentMismatch(
+  observations: readonly LogEntryObservation[],
   log: readonly LogEntry[] | undefined,
 ): LogViolation | undefined {
-  let reported: EntryObservation | undefined;
+  let reported: LogEntryObservation | undefined;
   for (const observation of observations) {
     if (observation.content === null) continue;
     if (log !== undefined) {
@@ -45,7 +47,7 @@ export function findWrongContent(
 
 function wrongIn(
   log: readonly LogEntry[],
-  { number, content, operation }: EntryObservation,
+  { number, content, operation }: LogEntryObservation,
 ): LogViolation | undefined {
   const entry = log[number];
   if (entry === undefined) {

@@ -2,7 +2,9 @@ import type { FinalLog, LogEntry } from './history.ts';
 import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /** Returns the longest of the replicas' logs if they agree, or else the violation. */
-export function agreedLog(finals: readonly FinalLog[]): readonly LogEntry[] | undefined | LogViolation {
+export function reconcileReplicaLogs(
+  finals: readonly FinalLog[],
+): readonly LogEntry[] | undefined | LogViolation {
   let longest: FinalLog | undefined;
   for (const final of finals) {
     if (longest === undefined || final.entries.length > longest.entries.length) longest = final;

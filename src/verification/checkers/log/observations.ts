@@ -1,8 +1,8 @@
 import type { LogHistory } from './history.ts';
-import type { DrawnOperation } from './violation.ts';
+import type { LogDiagramOperation } from './violation.ts';
 
 /** What one operation shows about a position of the log: its entry, and when that can have been appended. */
-export interface EntryObservation {
+export interface LogEntryObservation {
   readonly number: number;
   /** Null where the operation found nothing yet. */
   readonly content: string | null;
@@ -10,12 +10,12 @@ export interface EntryObservation {
   readonly notBeforeMs: number;
   /** The time by which the entry must have been appended. */
   readonly notAfterMs: number;
-  readonly operation: DrawnOperation;
+  readonly operation: LogDiagramOperation;
 }
 
 /** Returns the observations sorted by number. An operation without a number or a response has none. */
-export function entryObservationsOf({ appends, reads }: LogHistory): readonly EntryObservation[] {
-  const observations: EntryObservation[] = [];
+export function logEntryObservationsOf({ appends, reads }: LogHistory): readonly LogEntryObservation[] {
+  const observations: LogEntryObservation[] = [];
   for (const operation of appends) {
     const { callMs, input, answer } = operation;
     if (answer === undefined || answer.output === 'failed') continue;
@@ -36,6 +36,6 @@ export function entryObservationsOf({ appends, reads }: LogHistory): readonly En
   return observations.sort((one, other) => one.number - other.number);
 }
 
-export function isAppend({ operation }: EntryObservation): boolean {
+export function isAppend({ operation }: LogEntryObservation): boolean {
   return typeof operation.input === 'string';
 }

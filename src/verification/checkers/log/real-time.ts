@@ -1,4 +1,4 @@
-import { type EntryObservation, isAppend } from './observations.ts';
+import { isAppend, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation } from './violation.ts';
 
 /**
@@ -7,10 +7,10 @@ import { type LogViolation, logViolation } from './violation.ts';
  * entries below `firstNumber` existed before the first operation.
  */
 export function findRealTimeViolation(
-  observations: readonly EntryObservation[],
+  observations: readonly LogEntryObservation[],
   firstNumber: number,
 ): LogViolation | undefined {
-  let latest: EntryObservation | undefined;
+  let latest: LogEntryObservation | undefined;
   let next = 0;
   for (const observation of observations) {
     if (observation.number < firstNumber && observation.notBeforeMs > Number.NEGATIVE_INFINITY) {
@@ -19,7 +19,7 @@ export function findRealTimeViolation(
 
     // All observations of one number are taken into account before any of them is checked.
     while (observations[next]?.number === observation.number) {
-      const each = observations[next] as EntryObservation;
+      const each = observations[next] as LogEntryObservation;
       if (latest === undefined || each.notBeforeMs > latest.notBeforeMs) latest = each;
       next++;
     }
@@ -30,7 +30,7 @@ export function findRealTimeViolation(
   return undefined;
 }
 
-function late(observation: EntryObservation, known: EntryObservation): LogViolation {
+function late(observation: LogEntryObservation, known: LogEntryObservation): LogViolation {
   const when = `by a call that began after ${known.number} was there`;
   const sentence = isAppend(observation)
     ? `Number ${observation.number} was got ${when}.`
@@ -38,13 +38,13 @@ function late(observation: EntryObservation, known: EntryObservation): LogViolat
   return logViolation(kindOf(observation), sentence, [known.operation, observation.operation]);
 }
 
-function early(observation: EntryObservation, firstNumber: number): LogViolation {
+function early(observation: LogEntryObservation, firstNumber: number): LogViolation {
   const what = isAppend(observation) ? 'was given again' : 'was not found';
   const { number } = observation;
   const sentence = `Number ${number} ${what}: the log had ${firstNumber} entries at the beginning.`;
   return logViolation(kindOf(observation), sentence, [observation.operation]);
 }
 
-function kindOf(observation: EntryObservation): 'reordered' | 'stale-read' {
+function kindOf(observation: LogEntryObservation): 'reordered' | 'stale-read' {
   return isAppend(observation) ? 'reordered' : 'stale-read';
 }

@@ -1,6 +1,6 @@
 import type { Append, LogEntry } from './history.ts';
 import { limits } from './limits.ts';
-import { type EntryObservation, isAppend } from './observations.ts';
+import { isAppend, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /**
@@ -9,9 +9,9 @@ import { type LogViolation, logViolation, quoteEntryContent } from './violation.
  * explains an entry unless that entry, or a higher one, was there before. Identical requests are
  * interchangeable: the earliest explains the lowest entry. A foreign entry needs no explanation.
  */
-export function findUnexplainedEntry(
+export function findPhantomLogEntry(
   appends: readonly Append[],
-  observations: readonly EntryObservation[],
+  observations: readonly LogEntryObservation[],
   log: readonly LogEntry[],
   { firstNumber, isForeign }: { firstNumber: number; isForeign: (content: string) => boolean },
 ): LogViolation | undefined {
@@ -39,7 +39,7 @@ interface OpenEntry extends LogEntry {
 }
 
 function openEntries(
-  observations: readonly EntryObservation[],
+  observations: readonly LogEntryObservation[],
   log: readonly LogEntry[],
   firstNumber: number,
 ): OpenEntry[] {

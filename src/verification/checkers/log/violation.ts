@@ -1,4 +1,4 @@
-import { drawOperations, truncateText } from '../linearizable/diagram.ts';
+import { drawOperationTimeline, truncateText } from '../linearizable/diagram.ts';
 import type { Append, NumberRead } from './history.ts';
 
 export type LogViolationKind =
@@ -26,15 +26,16 @@ export interface LogViolation {
 }
 
 /** An operation that can appear in the diagram of a violation. */
-export type DrawnOperation = Append | NumberRead;
+export type LogDiagramOperation = Append | NumberRead;
 
 export function logViolation(
   kind: LogViolationKind,
   sentence: string,
-  operations: readonly DrawnOperation[] = [],
+  operations: readonly LogDiagramOperation[] = [],
 ): LogViolation {
   const inOrder = operations.toSorted((one, other) => one.callMs - other.callMs);
-  const picture = inOrder.length === 0 ? [] : drawOperations(inOrder, describe).map((line) => `  ${line}`);
+  const picture =
+    inOrder.length === 0 ? [] : drawOperationTimeline(inOrder, describe).map((line) => `  ${line}`);
   return { kind, lines: [sentence, ...picture] };
 }
 
@@ -42,7 +43,7 @@ export function quoteEntryContent(content: string): string {
   return truncateText(JSON.stringify(content));
 }
 
-function describe({ input, answer }: DrawnOperation): string {
+function describe({ input, answer }: LogDiagramOperation): string {
   const operation = typeof input === 'number' ? `read ${input}` : `append ${quoteEntryContent(input)}`;
   if (answer === undefined) return operation;
   const { output } = answer;

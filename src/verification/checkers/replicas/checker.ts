@@ -11,33 +11,33 @@
  *
  * It shares no code with the store: what it needs of the store is passed in.
  */
-export interface Dot {
+export interface CausalRecordId {
   readonly origin: string;
   readonly sequence: number;
 }
 
-export interface Version extends Dot {
+export interface RecordVersion extends CausalRecordId {
   readonly stamp: number;
 }
 
-export interface AppliedRecord extends Dot {
-  readonly dependencies: readonly Dot[];
+export interface AppliedRecord extends CausalRecordId {
+  readonly dependencies: readonly CausalRecordId[];
   /** The record's whole content. Two records with the same dot must have the same content. */
   readonly content: string;
 }
 
-export interface Tombstone extends Dot {
+export interface Tombstone extends CausalRecordId {
   readonly key: string;
-  readonly version: Version;
+  readonly version: RecordVersion;
 }
 
 /** The part of a replica's state that is checked. */
 export interface ReplicaState {
   readonly name: string;
   readonly applied: ReadonlyMap<string, number>;
-  covers(dot: Dot): boolean;
+  covers(dot: CausalRecordId): boolean;
   /** The version of a key's value; undefined when it has none. */
-  version(key: string): Version | undefined;
+  version(key: string): RecordVersion | undefined;
   /** A hash of all keys, values and versions. It is called only when the vectors are equal. */
   hash(): string;
 }
@@ -109,7 +109,7 @@ export class ReplicasChecker {
   }
 }
 
-function dotName({ origin, sequence }: Dot): string {
+function dotName({ origin, sequence }: CausalRecordId): string {
   return `${origin}:${sequence}`;
 }
 
@@ -121,7 +121,7 @@ function vectorName(vector: ReadonlyMap<string, number>): string {
 }
 
 /** Orders versions by timestamp, and then by record id (origin and sequence). */
-function compare(one: Version, two: Version): number {
+function compare(one: RecordVersion, two: RecordVersion): number {
   if (one.stamp !== two.stamp) return one.stamp - two.stamp;
   if (one.origin !== two.origin) return one.origin < two.origin ? -1 : 1;
   return one.sequence - two.sequence;

@@ -99,7 +99,7 @@ export interface ExecutedCall {
   readonly written: RowsByTable;
 }
 
-export interface CallSourceContext {
+export interface CallGenerationContext {
   /** How many times the explorer has restarted from the initial state. */
   readonly walk: number;
   readonly history: readonly ExecutedCall[];
@@ -113,7 +113,7 @@ export interface CallSourceContext {
 }
 
 /** Supplies the explorer's calls: from contracts, OpenAPI, a recording or a workload. */
-export interface CallSource {
+export interface SimulatedCallSource {
   readonly operations: readonly CallableOperation[];
   /**
    * Whether the calls are a fixed sequence. The first proposed call is then the next step, and the others
@@ -128,7 +128,7 @@ export interface CallSource {
    * Returns the calls to try in this state. An empty list ends the walk (the current sequence of calls). Runs
    * outside the simulation.
    */
-  propose(situation: CallSourceContext): Promise<SimulatedCall[]>;
+  propose(situation: CallGenerationContext): Promise<SimulatedCall[]>;
 }
 
 export const isSuccessReply = ({ status }: CallReply): boolean => status > 0 && status < 400;

@@ -12,7 +12,7 @@ import { validateJson } from '../../../foundation/schema/index.ts';
 import { describeError, errorCodes, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { CallDestination, Caller, CallReply, DescribedOperation, SimulatedCall } from './call.ts';
-import { formFileFactory } from './files.ts';
+import { formFilePlaceholderConverter } from './files.ts';
 import { parseCookieHeaders } from './http.ts';
 import { stringifyLeniently } from './values.ts';
 
@@ -37,7 +37,7 @@ export function describeContractOperation(
 ): DescribedOperation {
   const { name, method, path, auth, operation } = binding;
   const { input } = operation;
-  const withFiles = formFileFactory(operation);
+  const withFiles = formFilePlaceholderConverter(operation);
 
   return {
     name: `${api.name}.${name}`,

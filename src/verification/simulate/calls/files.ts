@@ -11,7 +11,7 @@ import {
  * Calls are JSON, so each file of a form is represented by a string. Returns a function that turns those
  * strings into files.
  */
-export function formFileFactory({ form, input }: Operation): (value: unknown) => unknown {
+export function formFilePlaceholderConverter({ form, input }: Operation): (value: unknown) => unknown {
   const root = (form && input && jsonSchemaOf(input, 'input')) || {};
   const fileFields = [...schemaFieldsOf(root, root)].filter(([, { schema }]) => isFileSchema(schema, root));
   if (fileFields.length === 0) return (value) => value;

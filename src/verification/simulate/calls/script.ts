@@ -1,6 +1,6 @@
 import type { RowsByTable } from '../tables/store.ts';
 import { ReplayIdTranslator } from './aliases.ts';
-import type { CallReply, CallSource, SimulatedCall } from './call.ts';
+import type { CallReply, SimulatedCall, SimulatedCallSource } from './call.ts';
 
 /** How many earlier and later calls of a script are raced against its next call. */
 const neighbours = 3;
@@ -11,7 +11,7 @@ export interface RecordedCall {
 }
 
 /** Other sources of the ids in recorded calls, besides earlier responses. */
-export interface RecordedContext {
+export interface RecordedIdSources {
   readonly given?: unknown;
   readonly tables?: RowsByTable | undefined;
 }
@@ -19,8 +19,8 @@ export interface RecordedContext {
 /** Repeats recorded calls in order, with the ids and tokens of the new responses. */
 export function scriptedCallSource(
   recorded: readonly RecordedCall[],
-  context: RecordedContext = {},
-): CallSource {
+  context: RecordedIdSources = {},
+): SimulatedCallSource {
   const operations = new Map(recorded.map(({ call: { operation } }) => [operation.name, operation]));
 
   return {

@@ -7,7 +7,7 @@ const webhookWord = /^(webhook|hook|callback|ipn)$/;
  * Matches the name of a webhook field that identifies the event itself, rather than the payment that it
  * concerns.
  */
-export const eventIdField = /^((event|delivery|notification)_?)?id$/i;
+export const webhookEventIdPattern = /^((event|delivery|notification)_?)?id$/i;
 
 /** Whether the operation's name suggests that it is a webhook, called by an outside provider. */
 export function isWebhook(operation: CallableOperation): boolean {

@@ -1,16 +1,16 @@
 import { type ExecutedCall, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import type { ExplorationBudget } from './budget.ts';
-import { type CandidateCall, describeCallOverlap, interleavingPointsOf } from './candidate.ts';
+import { type CandidateCall, describeSharedCallInputs, interleavingPointsOf } from './candidate.ts';
 import type { ExplorationCheck } from './checks/check.ts';
 import { timerDuplicationCheck } from './checks/instances.ts';
-import { FollowUp } from './checks/pending-jobs.ts';
+import { PendingJobCallPair } from './checks/pending-jobs.ts';
 import { serializabilityCheck } from './checks/race.ts';
-import { keyFieldsOf } from './conflicts.ts';
+import { sharedIdentifierFieldsOf } from './conflicts.ts';
 import type { ExplorationCoverage } from './coverage.ts';
 import type { FindingCollector } from './findings.ts';
 import { limits } from './limits.ts';
-import type { State } from './state.ts';
-import { secondInstanceTimerCall } from './timers.ts';
+import type { ExploredSystemState } from './state.ts';
+import { secondInstanceTimerPseudoCall } from './timers.ts';
 
 interface Parts {
   readonly coverage: ExplorationCoverage;
@@ -20,11 +20,11 @@ interface Parts {
 }
 
 /** Chooses the checks of one state that race jobs and the application's timers. */
-export class BackgroundCheckSelector {
+export class BackgroundRaceCheckSelector {
   readonly #parts: Parts;
-  readonly #stateFor: (...calls: SimulatedCall[]) => State;
+  readonly #stateFor: (...calls: SimulatedCall[]) => ExploredSystemState;
 
-  constructor(parts: Parts, stateFor: (...calls: SimulatedCall[]) => State) {
+  constructor(parts: Parts, stateFor: (...calls: SimulatedCall[]) => ExploredSystemState) {
     this.#parts = parts;
     this.#stateFor = stateFor;
   }
@@ -32,7 +32,7 @@ export class BackgroundCheckSelector {
   /** Lets an application's timer expire in a second instance, after the first and at its points. */
   async raceInstances({ call: held, alone }: CandidateCall): Promise<void> {
     const { coverage, findings, isOver } = this.#parts;
-    const other = secondInstanceTimerCall(held);
+    const other = secondInstanceTimerPseudoCall(held);
     const run = async (check: ExplorationCheck): Promise<boolean> =>
       isOver() || findings.run(check, this.#stateFor(held));
     if (await run(timerDuplicationCheck(held, other))) return;
@@ -58,14 +58,14 @@ export class BackgroundCheckSelector {
       const sharesTables = [...coverage.jobTablesOf(name)].some((table) => used.has(table));
       if (operation.isTimer || operation.method === 'GET' || !sharesTables) continue;
 
-      const shared = keyFieldsOf(describeCallOverlap(call, known));
+      const shared = sharedIdentifierFieldsOf(describeSharedCallInputs(call, known));
       const key = `follow-up ${name} ${Object.keys(previous.written)} ${behaviour} ${shared}`;
       if (shared.length === 0 || this.#parts.isOver() || !coverage.isDue(key, limits.followUpSamples))
         continue;
 
       const after = this.#stateFor(previous.call, call);
       const state = after.with(after.mode, after.history.slice(0, -1));
-      const followUp = new FollowUp(previous, call);
+      const followUp = new PendingJobCallPair(previous, call);
       await budget.spendOn(operation.name, async () => {
         const [, reply] = (await state.observeOnce(followUp.whileQueued)).replies;
         if (reply === undefined) return;

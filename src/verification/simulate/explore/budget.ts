@@ -1,4 +1,4 @@
-import type { CallSource } from '../calls/call.ts';
+import type { SimulatedCallSource } from '../calls/call.ts';
 import { limits } from './limits.ts';
 import type { ExplorationSessionProvider } from './sessions.ts';
 
@@ -17,7 +17,10 @@ export class ExplorationBudget {
   readonly #shareMax: number;
   readonly #shares = new Map<string, number>();
 
-  constructor(spending: Spending, { operations, isScript }: Pick<CallSource, 'operations' | 'isScript'>) {
+  constructor(
+    spending: Spending,
+    { operations, isScript }: Pick<SimulatedCallSource, 'operations' | 'isScript'>,
+  ) {
     const count = isScript ? Infinity : operations.length;
     const writerCount = operations.filter(({ method }) => method !== 'GET').length;
 

@@ -1,13 +1,13 @@
 import { replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInPath, jsonLeavesOf } from '../calls/values.ts';
 import { isBackgroundWorkCommit, isPlatformTable, touchesOnlyPlatformTables } from '../points.ts';
-import type { Interruption } from './checks/faults.ts';
-import { type BranchingConditions, branchingConditionsOf } from './circumstances.ts';
+import type { CallInterruptionFault } from './checks/faults.ts';
+import { type HandlerBranchInputs, handlerBranchInputsOf } from './circumstances.ts';
 import { limits } from './limits.ts';
-import { hasEffect, type TrialObservation, type VisitedFaultPoint } from './observation.ts';
+import { hasTrialSideEffects, type TrialObservation, type VisitedFaultPoint } from './observation.ts';
 
 /** A call that has been run on its own, without faults, in the current state. */
-export interface CandidateCall extends BranchingConditions {
+export interface CandidateCall extends HandlerBranchInputs {
   readonly call: SimulatedCall;
   readonly alone: TrialObservation;
   /** A signature that is equal for calls that take the same path through the same operation. */
@@ -30,12 +30,13 @@ export function candidateCallOf(call: SimulatedCall, alone: TrialObservation): C
     call,
     alone,
     behaviour,
-    isWriter: hasEffect(alone) || startsWork,
-    ...branchingConditionsOf(alone),
+    isWriter: hasTrialSideEffects(alone) || startsWork,
+    ...handlerBranchInputsOf(alone),
   };
 }
 
-export const movesClock = ({ operation }: SimulatedCall): boolean => operation.movesClock === true;
+export const isClockAdvancingCall = ({ operation }: SimulatedCall): boolean =>
+  operation.movesClock === true;
 
 /** Returns the application's tables and outside hosts that these fault points touch. */
 export const tablesAtFaultPoints = (points: readonly VisitedFaultPoint[]): Set<string> =>
@@ -48,7 +49,7 @@ export const writesAnyTable = ({ alone }: CandidateCall, tables: ReadonlySet<str
   alone.points.some((point) => point.kind !== 'read' && point.tables.some((table) => tables.has(table)));
 
 /** Describes what two calls share: the fields with equal values, and whether one user makes both. */
-export function describeCallOverlap(one: SimulatedCall, other: SimulatedCall): string {
+export function describeSharedCallInputs(one: SimulatedCall, other: SimulatedCall): string {
   const values = new Set(jsonLeavesOf([other.input, other.headers]).map(({ value }) => value));
   const shared = jsonLeavesOf([one.input, one.headers]).filter(({ value }) => values.has(value));
   const fields = new Set(shared.map((leaf) => fieldNamesInPath(leaf).join('.') || 'input'));
@@ -71,7 +72,7 @@ export function interleavingPointsOf({ points }: TrialObservation): VisitedFault
  * the first has written by then, or has read what the second writes. Interleaving at any other point is
  * equivalent to running the second call first.
  */
-export function canBeDisturbedBy({ alone }: CandidateCall, second: CandidateCall): boolean {
+export function canCallsInterfere({ alone }: CandidateCall, second: CandidateCall): boolean {
   const written = tablesAtFaultPoints(second.alone.points.filter(({ kind }) => kind !== 'read'));
   const changed = Object.keys({ ...second.alone.added, ...second.alone.removed });
 
@@ -86,7 +87,7 @@ export function canBeDisturbedBy({ alone }: CandidateCall, second: CandidateCall
  * Returns the fault points at which consumers start: those just before each service's first write after the
  * call has published an event.
  */
-export function consumerStartPointsOf({ points }: TrialObservation): VisitedFaultPoint[] {
+export function consumerStartFaultPoints({ points }: TrialObservation): VisitedFaultPoint[] {
   const publishing = points.findIndex(
     ({ phase, tables }) => phase === 'after' && tables.includes('holdfast_events'),
   );
@@ -120,7 +121,7 @@ function losesToken(
  * Returns the faults to inject into a call. Reads get none, because a crash after a read leaves the same
  * state as a crash before the next commit.
  */
-export function faultsToInjectInto({ call, alone }: CandidateCall): Interruption[] {
+export function injectableFaultsOf({ call, alone }: CandidateCall): CallInterruptionFault[] {
   const { service } = call.operation;
   const writes = alone.points.filter(({ kind }) => kind !== 'read').slice(0, limits.pointsPerCallMax);
   const points = writes.filter((_, index) => !losesToken(alone, writes, index));
@@ -128,7 +129,8 @@ export function faultsToInjectInto({ call, alone }: CandidateCall): Interruption
   return points.flatMap((point) => {
     const isAfter = point.phase === 'after';
     const isOwn = !touchesOnlyPlatformTables(point);
-    const faults: Interruption['fault'][] = isAfter || (isOwn && point.kind === 'commit') ? ['crash'] : [];
+    const faults: CallInterruptionFault['fault'][] =
+      isAfter || (isOwn && point.kind === 'commit') ? ['crash'] : [];
     if (isAfter && isOwn && service !== '' && point.service !== service) faults.push('caller');
     if (point.kind === 'request') faults.push(isAfter ? 'lost' : '500');
     if (point.kind === 'commit' && !isAfter && isOwn) faults.push('rollback');

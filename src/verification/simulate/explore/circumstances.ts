@@ -6,7 +6,7 @@ import type { TrialObservation } from './observation.ts';
  * The data that a handler is likely to branch on. Calls that run the same statements may still differ in
  * it: one for a free plan and one for a paid plan, or one far below a quota and one just below it.
  */
-export interface BranchingConditions {
+export interface HandlerBranchInputs {
   /** The states, roles and kinds in the rows that the call read or wrote, such as `status=paid`. */
   readonly labels: readonly string[];
   /** How many rows each read returned, and the small numbers in those rows. */
@@ -26,7 +26,7 @@ const isLabel = ({ value }: JsonLeaf): boolean =>
 const isAmount = (leaf: JsonLeaf): boolean =>
   /^\d{1,3}$/.test(String(leaf.value)) && !idField.test(fieldOf(leaf));
 
-export function branchingConditionsOf({ points, added, removed }: TrialObservation): BranchingConditions {
+export function handlerBranchInputsOf({ points, added, removed }: TrialObservation): HandlerBranchInputs {
   const reads = points.flatMap(({ rows, isRelease }) => (rows === undefined || isRelease ? [] : [rows]));
   const read = jsonLeavesOf(reads.map((rows) => rows.slice(0, limits.rowsPerReadMax)));
   const labelsOf = (leaves: readonly JsonLeaf[], sign: string): string[] =>

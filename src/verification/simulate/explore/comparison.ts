@@ -2,9 +2,9 @@ import { virtualEpochMs } from '../../virtual-node/index.ts';
 import { type CallReply, isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInPath, type JsonLeaf, jsonLeavesOf, stringifyLeniently } from '../calls/values.ts';
 import type { RowsByTable } from '../tables/store.ts';
-import { multisetDifference, oldValueKey, type TrialObservation } from './observation.ts';
+import { multisetDifference, preexistingValueKey, type TrialObservation } from './observation.ts';
 
-export interface ComparisonLeniency {
+export interface TrialComparisonOptions {
   /** Ignores attempt counters and version columns, which an interrupted or refused attempt may increment. */
   readonly ignoresCounters?: boolean | undefined;
 }
@@ -52,7 +52,7 @@ export class TrialComparator {
     this.#ignored.push(...known.ignored);
   }
 
-  rows(observation: TrialObservation, leniency: ComparisonLeniency = {}): ObservedChange[] {
+  rows(observation: TrialObservation, leniency: TrialComparisonOptions = {}): ObservedChange[] {
     const changes = (sign: ObservedChange['sign'], tables: RowsByTable): ObservedChange[] =>
       Object.entries(tables)
         .filter(([table]) => !this.#isIgnored(table, table.replace(/^[^.]*\./, '')))
@@ -77,11 +77,11 @@ export class TrialComparator {
       }));
   }
 
-  changes(observation: TrialObservation, leniency?: ComparisonLeniency): ObservedChange[] {
+  changes(observation: TrialObservation, leniency?: TrialComparisonOptions): ObservedChange[] {
     return [...this.rows(observation, leniency), ...this.requests(observation)];
   }
 
-  isSame(one: TrialObservation, other: TrialObservation, leniency?: ComparisonLeniency): boolean {
+  isSame(one: TrialObservation, other: TrialObservation, leniency?: TrialComparisonOptions): boolean {
     return symmetricDifferenceOf(this.changes(one, leniency), this.changes(other, leniency)).length === 0;
   }
 
@@ -134,7 +134,7 @@ export class TrialComparator {
     table: string,
     row: unknown,
     observation: TrialObservation,
-    { ignoresCounters }: ComparisonLeniency,
+    { ignoresCounters }: TrialComparisonOptions,
   ): string[] {
     return jsonLeavesOf(row, [table]).flatMap((leaf) => {
       const [, ...fields] = fieldNamesInPath(leaf);
@@ -151,7 +151,7 @@ export class TrialComparator {
     const column = fieldNamesInPath(leaf).join('.');
     if (this.#random.has(column)) return wildcardValue;
 
-    const isNew = value !== null && !oldValues.has(oldValueKey(column, value));
+    const isNew = value !== null && !oldValues.has(preexistingValueKey(column, value));
     if (isNew && this.#generated.has(column)) return wildcardValue;
     const timeMs = parseTimestamp(value);
     if (timeMs !== undefined) return hasSkippedTime ? '<now>' : describeTime(timeMs - epochMs);

@@ -1,22 +1,22 @@
 import {
   type CandidateCall,
-  describeCallOverlap,
+  describeSharedCallInputs,
   tablesAtFaultPoints,
   writesAnyTable,
 } from './candidate.ts';
-import { isApplicationTimer, passesDeadline } from './timers.ts';
+import { isApplicationTimer, isDeadlineExpiryCall } from './timers.ts';
 
 /** Returns those fields shared by two calls that identify a row or a user. */
-export const keyFieldsOf = (overlap: string): string[] =>
+export const sharedIdentifierFieldsOf = (overlap: string): string[] =>
   overlap.split(/,| /).filter((field) => /(id|code|slug|key|sku|caller)$/i.test(field));
 
 /** Whether one of the calls writes a table that the other uses. */
 export function mayConflict(first: CandidateCall, second: CandidateCall): boolean {
   const { isTimer, method } = second.call.operation;
-  if ((first.call.operation.isTimer && isTimer) || passesDeadline(second.call)) return false;
+  if ((first.call.operation.isTimer && isTimer) || isDeadlineExpiryCall(second.call)) return false;
   // Such a timer skips time, and no call lasts that long.
   if (isApplicationTimer(second.call)) return false;
-  if (!second.isWriter && (method === 'GET' || describeCallOverlap(first.call, second.call) === ''))
+  if (!second.isWriter && (method === 'GET' || describeSharedCallInputs(first.call, second.call) === ''))
     return false;
 
   return (

@@ -1,9 +1,9 @@
 import { describeCall, describeReply, shortenIds } from '../report/describe.ts';
-import { type FindingEvidence, findingId, type ResultLine } from '../report/finding.ts';
+import { type FindingEvidence, findingId, type ReportDiffLine } from '../report/finding.ts';
 import type { CheckViolation } from './checks/check.ts';
 import { formatChangeLine } from './comparison.ts';
 import type { TrialObservation } from './observation.ts';
-import type { State } from './state.ts';
+import type { ExploredSystemState } from './state.ts';
 
 const linesMax = 30;
 const lineLengthMax = 400;
@@ -13,7 +13,7 @@ const lineLengthMax = 400;
  */
 export function violationEvidenceOf(
   violation: CheckViolation,
-  { comparison, history }: State,
+  { comparison, history }: ExploredSystemState,
 ): FindingEvidence {
   const { check, subject, title, calls, found, allowed } = violation;
   const { aliases } = found;
@@ -33,7 +33,7 @@ export function violationEvidenceOf(
     });
   };
 
-  const linesOf = (observation: TrialObservation, other: TrialObservation): ResultLine[] => {
+  const linesOf = (observation: TrialObservation, other: TrialObservation): ReportDiffLine[] => {
     const changes = changesOf(observation);
     const shown = withRequests(changes, observation);
     const unmatched = Map.groupBy(changesOf(other), String);

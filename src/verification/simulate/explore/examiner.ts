@@ -1,45 +1,45 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import type { FaultKind } from '../world.ts';
-import { BackgroundCheckSelector } from './background.ts';
+import { BackgroundRaceCheckSelector } from './background.ts';
 import type { ExplorationBudget } from './budget.ts';
 import {
   type CandidateCall,
-  canBeDisturbedBy,
+  canCallsInterfere,
   candidateCallOf,
-  consumerStartPointsOf,
-  describeCallOverlap,
+  consumerStartFaultPoints,
+  describeSharedCallInputs,
   executionSignatureOf,
-  faultsToInjectInto,
+  injectableFaultsOf,
   interleavingPointsOf,
-  movesClock,
+  isClockAdvancingCall,
   tablesAtFaultPoints,
   writesAnyTable,
 } from './candidate.ts';
-import { batchOverlapChecks } from './checks/batches.ts';
+import { batchRaceChecks } from './checks/batches.ts';
 import type { ExplorationCheck } from './checks/check.ts';
-import { faultRecoveryCheck, stallCheck } from './checks/faults.ts';
+import { faultRecoveryCheck, stalledCallCheck } from './checks/faults.ts';
 import {
   cacheInvalidationCheck,
   cacheIsolationCheck,
   cacheRaceCheck,
-  instanceAgreementCheck,
+  crossInstanceConsistencyCheck,
 } from './checks/instances.ts';
-import { refusesSecondWith500, serializabilityCheck } from './checks/race.ts';
+import { isSecondCallRefusedWith500, serializabilityCheck } from './checks/race.ts';
 import {
-  clockErrorCheck,
+  clockSkewCheck,
   idempotencyCheck,
   lateDuplicateCheck,
   noServerErrorCheck,
   rowOwnershipCheck,
 } from './checks/undisturbed.ts';
-import { deliversWebhookEvent, webhookDuplicateCheck, webhookOrderCheck } from './checks/webhooks.ts';
-import { keyFieldsOf, mayConflict } from './conflicts.ts';
+import { isWebhookDeliveryCall, webhookDuplicateCheck, webhookOrderCheck } from './checks/webhooks.ts';
+import { mayConflict, sharedIdentifierFieldsOf } from './conflicts.ts';
 import type { ExplorationCoverage } from './coverage.ts';
 import type { FindingCollector } from './findings.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
-import type { State } from './state.ts';
-import { isApplicationTimer, passesDeadline } from './timers.ts';
+import type { ExploredSystemState } from './state.ts';
+import { isApplicationTimer, isDeadlineExpiryCall } from './timers.ts';
 
 const kindOf = {
   crash: 'crash',
@@ -68,13 +68,13 @@ export interface CheckSelectorDependencies {
 }
 
 /** Chooses the checks for the calls of one state. It skips behaviour that has been checked before. */
-export class CheckSelector {
+export class ExplorationCheckSelector {
   readonly #parts: CheckSelectorDependencies;
   readonly #coverage: ExplorationCoverage;
-  readonly #restored: State;
-  readonly #fresh: State;
+  readonly #restored: ExploredSystemState;
+  readonly #fresh: ExploredSystemState;
 
-  constructor(state: State, parts: CheckSelectorDependencies) {
+  constructor(state: ExploredSystemState, parts: CheckSelectorDependencies) {
     this.#parts = parts;
     this.#coverage = parts.coverage;
     this.#restored = state;
@@ -89,7 +89,7 @@ export class CheckSelector {
     if (first.alone.replies.some(isReplyOutcomeUnknown) || first.alone.unfinished.length > 0) {
       // Skip the check for a call that passes a deadline, because a schedule may need longer than a trial to
       // catch up with the skipped days.
-      if (!passesDeadline(call)) await this.#run(noServerErrorCheck(call), call);
+      if (!isDeadlineExpiryCall(call)) await this.#run(noServerErrorCheck(call), call);
       return undefined;
     }
 
@@ -102,7 +102,7 @@ export class CheckSelector {
   /** Tests each call that writes: with injected faults, and in a race with each of the other calls. */
   async examine(candidates: readonly CandidateCall[], scheduleCount: number): Promise<void> {
     const coverage = this.#coverage;
-    const background = new BackgroundCheckSelector(this.#parts, (...calls) => this.#stateFor(...calls));
+    const background = new BackgroundRaceCheckSelector(this.#parts, (...calls) => this.#stateFor(...calls));
     const isUsable = ({ behaviour }: CandidateCall): boolean => !coverage.unrepeatable.has(behaviour);
     const writers = candidates.filter((each) => each.isWriter && isUsable(each));
     const unseen = writers.filter(({ behaviour }) => coverage.isNew(`faults ${behaviour}`));
@@ -133,7 +133,7 @@ export class CheckSelector {
     if (previous !== undefined) await background.overtakeJobs(previous, candidates.filter(isUsable));
   }
 
-  #stateFor(...calls: SimulatedCall[]): State {
+  #stateFor(...calls: SimulatedCall[]): ExploredSystemState {
     const needsFresh = calls.some(({ operation }) => this.#coverage.usesMemory.has(operation.name));
     return needsFresh ? this.#fresh : this.#restored;
   }
@@ -171,7 +171,7 @@ export class CheckSelector {
     // not a bug.
     const isAboutInstance =
       alone.points.length === 0 && (state.history.length === 0 || selfReport.test(name));
-    if (!isTimer && !isAboutInstance) await this.#run(instanceAgreementCheck(call), call);
+    if (!isTimer && !isAboutInstance) await this.#run(crossInstanceConsistencyCheck(call), call);
   }
 
   async #stall({ call, alone }: CandidateCall): Promise<void> {
@@ -180,7 +180,7 @@ export class CheckSelector {
     // own timeout.
     for (const point of gaps.filter(({ kind }) => kind !== 'request')) {
       this.#coverage.notePoint(call, point);
-      if (await this.#run(stallCheck(call, point), call)) return;
+      if (await this.#run(stalledCallCheck(call, point), call)) return;
     }
   }
 
@@ -189,10 +189,10 @@ export class CheckSelector {
     const { name, isIdempotent, method } = call.operation;
     const isAcceptedWrite = method !== 'GET' && alone.replies.every(isSuccessReply);
     if (isAcceptedWrite && isIdempotent) await this.#run(idempotencyCheck(call), call);
-    else if (isAcceptedWrite && deliversWebhookEvent(call))
+    else if (isAcceptedWrite && isWebhookDeliveryCall(call))
       await this.#run(webhookDuplicateCheck(call), call);
 
-    for (const interruption of faultsToInjectInto(candidate)) {
+    for (const interruption of injectableFaultsOf(candidate)) {
       const kind = kindOf[interruption.fault];
       const isKnown = kind !== 'external' && this.#parts.findings.has('crash', name);
       if (isKnown || !this.#allows(kind) || this.#parts.isOver()) continue;
@@ -209,13 +209,13 @@ export class CheckSelector {
       return;
     if (this.#parts.findings.has('instances', name) || coverage.expiringReads.has(name)) return;
 
-    const shared = keyFieldsOf(describeCallOverlap(call, writer.call));
+    const shared = sharedIdentifierFieldsOf(describeSharedCallInputs(call, writer.call));
     if (!coverage.isDue(`instances ${writer.behaviour} ${behaviour} ${shared} ${call === writer.call}`, 2))
       return;
 
     // Restoring tables does not reset caches, so waiting for an expiry is useful only after a fresh start.
     const { longTrials } = this.#restored;
-    const agree = instanceAgreementCheck(call, writer.call);
+    const agree = crossInstanceConsistencyCheck(call, writer.call);
     const state = this.#stateFor(call, writer.call);
     const isSuspected = state.mode.isFresh || (await agree(state.with({ isHasty: true }))) !== undefined;
     if (isSuspected && (await this.#parts.findings.run(agree, this.#fresh))) return;
@@ -260,7 +260,10 @@ export class CheckSelector {
       for (const { call } of others) {
         if (this.#parts.isOver() || findings.has('cache-key', name)) break;
         if (
-          coverage.isDue(`cache-key ${name} ${describeCallOverlap(earlier, call)}`, limits.cacheKeySamples)
+          coverage.isDue(
+            `cache-key ${name} ${describeSharedCallInputs(earlier, call)}`,
+            limits.cacheKeySamples,
+          )
         )
           await findings.run(cacheIsolationCheck(earlier, call), this.#fresh);
       }
@@ -273,7 +276,7 @@ export class CheckSelector {
     const other = second.call;
     if (!mayConflict(first, second) || this.#parts.findings.has('stall', held.operation.name)) return;
 
-    const overlap = describeCallOverlap(held, other);
+    const overlap = describeSharedCallInputs(held, other);
     const isMirrored = held.operation === other.operation && held.isMirror !== other.isMirror;
     const kind = `${first.behaviour} | ${second.behaviour} | ${overlap} ${isMirrored}`;
     if (second.isWriter && first !== second && coverage.isAnyDue(`order ${kind}`, ['', ...second.labels]))
@@ -281,7 +284,7 @@ export class CheckSelector {
 
     const points = [
       ...interleavingPointsOf(first.alone).toReversed(),
-      ...consumerStartPointsOf(first.alone),
+      ...consumerStartFaultPoints(first.alone),
     ];
     const interaction = points.length > 0 ? await this.#newInteraction(first, second, kind) : undefined;
     if (interaction !== undefined) await this.#race(first, second, points, interaction);
@@ -297,8 +300,8 @@ export class CheckSelector {
     const held = first.call;
     const other = second.call;
     const state = this.#stateFor(held, other);
-    const isCostly = state.mode.isFresh || movesClock(held) || movesClock(other);
-    const isPromising = second.isWriter && canBeDisturbedBy(first, second);
+    const isCostly = state.mode.isFresh || isClockAdvancingCall(held) || isClockAdvancingCall(other);
+    const isPromising = second.isWriter && canCallsInterfere(first, second);
     const samples = isPromising && !isCostly ? limits.pairSamples : 1;
 
     // Distinguish pairs by their circumstances too, because a race may show only in one state of a row, or
@@ -316,7 +319,7 @@ export class CheckSelector {
     const hasNewLabel = isPromising && coverage.isAnyDue(outcome, labels);
     if (!coverage.isDue(outcome, samples) && !hasNewLabel) return undefined;
     const hasFailed = await this.#run(noServerErrorCheck(other, held), held, other);
-    const isRefusal = this.#parts.toleratesServerErrors && refusesSecondWith500(forward);
+    const isRefusal = this.#parts.toleratesServerErrors && isSecondCallRefusedWith500(forward);
     if (hasFailed && !isRefusal) return undefined;
     if (!second.isWriter && state.comparison.isSame(forward, first.alone)) return undefined;
 
@@ -327,8 +330,8 @@ export class CheckSelector {
     coverage.isNew(`${paths} ${commutes}`);
 
     // If the calls commute, pairs are distinguished only by whether they touch the same row.
-    const overlap = describeCallOverlap(held, other);
-    const variant = commutes ? `${first === second} ${keyFieldsOf(overlap)}` : overlap;
+    const overlap = describeSharedCallInputs(held, other);
+    const variant = commutes ? `${first === second} ${sharedIdentifierFieldsOf(overlap)}` : overlap;
     const key = `${paths} ${commutes} ${variant}`;
     const rowCount = Math.min(3, Object.values(forward.removed).flat().length);
     const isDue = coverage.isDue(`${key} ${rowCount}`, isPromising && !isCostly ? 2 : 1);
@@ -338,13 +341,13 @@ export class CheckSelector {
 
   /** A key for the deadlines that have passed. Handlers branch on them, but the rows do not show them. */
   get #era(): string {
-    const passed = this.#restored.history.filter(({ call }) => passesDeadline(call));
+    const passed = this.#restored.history.filter(({ call }) => isDeadlineExpiryCall(call));
     return `after ${passed.map(({ call }) => call.operation.name)}`;
   }
 
   /** Races a call with the batch that later processes the rows that such calls write. */
   async #overlapBatch(writer: CandidateCall, batch: CandidateCall, scheduleCount: number): Promise<void> {
-    for (const { key, point, check } of batchOverlapChecks(writer, batch, scheduleCount)) {
+    for (const { key, point, check } of batchRaceChecks(writer, batch, scheduleCount)) {
       if (!this.#coverage.isDue(`batch ${writer.behaviour} ${key}`, 1)) continue;
       this.#coverage.notePoint(writer.call, point);
       if (await this.#run(check, writer.call, batch.call)) return;
@@ -383,9 +386,9 @@ export class CheckSelector {
     const { name, isIdempotent, method } = first.operation;
     const mayArriveLate = isIdempotent && method === 'POST' && overlap !== '' && this.#allows('duplicate');
     if (mayArriveLate) await this.#run(lateDuplicateCheck(first, second), first, second);
-    if (name === second.operation.name && deliversWebhookEvent(first) && this.#allows('delay'))
+    if (name === second.operation.name && isWebhookDeliveryCall(first) && this.#allows('delay'))
       await this.#run(webhookOrderCheck(first, second), first, second);
     if (name === second.operation.name && this.#allows('clock'))
-      await this.#run(clockErrorCheck(first, second), first, second);
+      await this.#run(clockSkewCheck(first, second), first, second);
   }
 }

@@ -1,30 +1,30 @@
 import { describeError, HoldfastError, must, Prng } from '../../../foundation/std/index.ts';
-import type { CallableOperation, CallSource, ExecutedCall, SimulatedCall } from '../calls/call.ts';
+import type { CallableOperation, ExecutedCall, SimulatedCall, SimulatedCallSource } from '../calls/call.ts';
 import { describeCall } from '../report/describe.ts';
 import {
   type ExplorationStopReason,
   type FindingEvidence,
   findingId,
-  type RawExploration,
+  type UnclassifiedExplorationResult,
 } from '../report/finding.ts';
-import { endsSimulation, type SimulationRun } from '../run.ts';
+import { isFatalSimulationError, type SimulationRun } from '../run.ts';
 import type { FaultKind } from '../world.ts';
 import { ExplorationBudget } from './budget.ts';
-import { type CandidateCall, movesClock } from './candidate.ts';
+import { type CandidateCall, isClockAdvancingCall } from './candidate.ts';
 import { unfinishedWorkViolation } from './checks/check.ts';
 import { TrialComparator } from './comparison.ts';
 import { ExplorationCoverage } from './coverage.ts';
-import { CheckSelector } from './examiner.ts';
+import { ExplorationCheckSelector } from './examiner.ts';
 import { FindingCollector } from './findings.ts';
 import { ExplorationFrontier, type UnexploredBranch } from './frontier.ts';
 import { limits } from './limits.ts';
 import { ExplorationSessionProvider } from './sessions.ts';
-import { State } from './state.ts';
-import { passesDeadline, timerCall } from './timers.ts';
+import { ExploredSystemState } from './state.ts';
+import { fireTimerPseudoCall, isDeadlineExpiryCall } from './timers.ts';
 import { RandomWalk } from './walk.ts';
 
 export interface StateExplorerOptions {
-  readonly source: CallSource;
+  readonly source: SimulatedCallSource;
   readonly seed: number;
   readonly faults: readonly FaultKind[];
   /** Tables, columns and hosts of external APIs that are not compared. */
@@ -64,7 +64,7 @@ export class StateExplorer {
     this.#random = new Prng(options.seed);
   }
 
-  async explore(): Promise<RawExploration> {
+  async explore(): Promise<UnclassifiedExplorationResult> {
     try {
       if (await this.#watchIdle()) await this.#walkRepeatedly();
     } finally {
@@ -123,7 +123,7 @@ export class StateExplorer {
   /** Records what the system writes when no call is made. Resolves to false if it never becomes idle. */
   async #watchIdle(): Promise<boolean> {
     const sessions = this.#sessions;
-    const state = new State(sessions, this.#comparison, []);
+    const state = new ExploredSystemState(sessions, this.#comparison, []);
     const { tables } = await sessions.stateAfter([]);
     const run = must(sessions.run, 'a running system');
     checkIgnored(this.#options.ignore, Object.keys(tables), [...run.externals.keys()]);
@@ -138,7 +138,7 @@ export class StateExplorer {
       ignored: [...sessions.timing.periodic],
     });
 
-    const rests = async (from: State) =>
+    const rests = async (from: ExploredSystemState) =>
       unfinishedWorkViolation(await from.serial(limits.idleMs), [], 'the start');
     return !(await this.#findings.run(rests, state));
   }
@@ -242,8 +242,11 @@ export class StateExplorer {
         wants,
       });
 
-      const examiner = new CheckSelector(new State(this.#sessions, this.#comparison, [...history]), parts);
-      const calls = [...proposed, ...timers.map(timerCall)].filter(
+      const examiner = new ExplorationCheckSelector(
+        new ExploredSystemState(this.#sessions, this.#comparison, [...history]),
+        parts,
+      );
+      const calls = [...proposed, ...timers.map(fireTimerPseudoCall)].filter(
         (call) => wants(call.operation) && !this.#isNeedless(call, walk, history),
       );
       const candidates = await this.#tryEach(examiner, calls, history);
@@ -259,7 +262,7 @@ export class StateExplorer {
   }
 
   async #tryEach(
-    examiner: CheckSelector,
+    examiner: ExplorationCheckSelector,
     calls: readonly SimulatedCall[],
     history: readonly ExecutedCall[],
   ): Promise<CandidateCall[]> {
@@ -273,9 +276,9 @@ export class StateExplorer {
       if (isPreparation || isHopeless || this.#isOver()) continue;
 
       // Clocks cannot be moved back, so a call that moves them requires a restart of the system.
-      if (movesClock(call)) {
+      if (isClockAdvancingCall(call)) {
         const isCovered = candidates.some((each) => each.call.operation.isTimer && each.isWriter);
-        const timesMax = isCovered || passesDeadline(call) ? 1 : 3;
+        const timesMax = isCovered || isDeadlineExpiryCall(call) ? 1 : 3;
         if (!coverage.isDue(`${name} after ${history.at(-1)?.call.operation.name}`, timesMax)) continue;
       }
       const candidate = await examiner.tryAlone(call);
@@ -309,7 +312,8 @@ export class StateExplorer {
       (failure: unknown) => failure === error,
     );
     const call = run?.lastCall;
-    if (run === undefined || call === undefined || !isFromService || endsSimulation(error)) throw error;
+    if (run === undefined || call === undefined || !isFromService || isFatalSimulationError(error))
+      throw error;
 
     const { name } = call.operation;
     const id = findingId('exception', name);

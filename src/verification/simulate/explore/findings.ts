@@ -2,7 +2,7 @@ import { type CheckName, type FindingEvidence, findingId, isWarning } from '../r
 import type { CheckViolation, ExplorationCheck } from './checks/check.ts';
 import { violationEvidenceOf } from './evidence.ts';
 import { limits } from './limits.ts';
-import type { State } from './state.ts';
+import type { ExploredSystemState } from './state.ts';
 
 const idOf = ({ check, subject }: CheckViolation): string => findingId(check, subject);
 
@@ -23,7 +23,7 @@ export class FindingCollector {
   }
 
   /** Resolves to whether the check shows a confirmed failure, new or not. */
-  async run(check: ExplorationCheck, state: State): Promise<boolean> {
+  async run(check: ExplorationCheck, state: ExploredSystemState): Promise<boolean> {
     const suspected = await check(state);
     if (suspected === undefined) return false;
 
@@ -39,9 +39,13 @@ export class FindingCollector {
     return this.confirmed.has(id) && !isWarning(suspected.check);
   }
 
-  async #investigate(check: ExplorationCheck, suspected: CheckViolation, state: State): Promise<void> {
+  async #investigate(
+    check: ExplorationCheck,
+    suspected: CheckViolation,
+    state: ExploredSystemState,
+  ): Promise<void> {
     const id = idOf(suspected);
-    const repeat = async (from: State): Promise<CheckViolation | undefined> => {
+    const repeat = async (from: ExploredSystemState): Promise<CheckViolation | undefined> => {
       const violation = await check(from);
       return violation && idOf(violation) === id ? violation : undefined;
     };
@@ -70,9 +74,9 @@ export class FindingCollector {
  */
 async function study(
   { check, allowed }: CheckViolation,
-  state: State,
+  state: ExploredSystemState,
   repeat: ExplorationCheck,
-): Promise<State | undefined> {
+): Promise<ExploredSystemState | undefined> {
   if (allowed.length === 0) return state;
 
   // Restoring tables does not reset in-memory state, so some trials are reproducible only after a restart.
@@ -86,7 +90,10 @@ async function study(
 }
 
 /** Takes calls out of the history, in ever smaller groups, while the violation remains (Zeller's ddmin). */
-async function shrink(state: State, repeat: ExplorationCheck): Promise<State['history']> {
+async function shrink(
+  state: ExploredSystemState,
+  repeat: ExplorationCheck,
+): Promise<ExploredSystemState['history']> {
   let { history } = state;
   let runs = 0;
   for (let size = Math.ceil(history.length / 3); size > 0; size = Math.floor(size / 2)) {

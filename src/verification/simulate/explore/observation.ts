@@ -1,7 +1,7 @@
 import type { ReplayIdTranslator } from '../calls/aliases.ts';
 import type { CallReply } from '../calls/call.ts';
 import { fieldNamesInPath, jsonLeavesOf, parseIfJson, stringifyLeniently } from '../calls/values.ts';
-import type { ExternalServer } from '../externals.ts';
+import type { SimulatedExternalApi } from '../externals.ts';
 import type { FaultPoint } from '../points.ts';
 import type { RowsByTable, TableRow } from '../tables/store.ts';
 import type { RunLogEvent } from '../world.ts';
@@ -57,7 +57,7 @@ export interface TrialObservation {
   readonly aliases: ReplayIdTranslator;
 }
 
-export const hasEffect = ({ added, removed, outside }: TrialObservation): boolean =>
+export const hasTrialSideEffects = ({ added, removed, outside }: TrialObservation): boolean =>
   Object.keys(added).length + Object.keys(removed).length + outside.length > 0;
 
 /** Multiset difference: removes from `all` one equal item for each item of `others`. */
@@ -71,7 +71,7 @@ export function multisetDifference<T>(
 }
 
 /** The rows that `tables` has and `others` lacks. */
-export function rowsOnlyIn(tables: RowsByTable, others: RowsByTable): RowsByTable {
+export function subtractTableRows(tables: RowsByTable, others: RowsByTable): RowsByTable {
   const entries = Object.entries(tables).map(([name, rows]): [string, TableRow[]] => [
     name,
     multisetDifference(rows, others[name] ?? [], JSON.stringify),
@@ -83,14 +83,16 @@ export function rowsOnlyIn(tables: RowsByTable, others: RowsByTable): RowsByTabl
  * Returns the key of a value in `oldValues`. A foreign key such as `orders.user_id` is keyed by the entity
  * that it refers to.
  */
-export function oldValueKey(column: string, value: unknown): string {
+export function preexistingValueKey(column: string, value: unknown): string {
   if (typeof value === 'string') return value;
   const entity = /([a-z]+?)(?:s?\.id|_id|Id)$/.exec(column)?.[1];
   return `${entity ? `${column.split('.', 1)} ${entity}` : column}=${value}`;
 }
 
-export const oldValuesOf = (tables: RowsByTable): Set<string> =>
-  new Set(jsonLeavesOf(tables).map((leaf) => oldValueKey(fieldNamesInPath(leaf).join('.'), leaf.value)));
+export const preexistingValueKeysOf = (tables: RowsByTable): Set<string> =>
+  new Set(
+    jsonLeavesOf(tables).map((leaf) => preexistingValueKey(fieldNamesInPath(leaf).join('.'), leaf.value)),
+  );
 
 const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
 
@@ -100,7 +102,7 @@ const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
  */
 export function externalEffectsOf(
   host: string,
-  { accepted, responses }: ExternalServer,
+  { accepted, responses }: SimulatedExternalApi,
 ): ExternalApiEffect[] {
   const effects = new Map<unknown, ExternalApiEffect>();
   for (const [index, received] of accepted.entries()) {

@@ -4,15 +4,20 @@ import { extractTokensAndCodes } from '../calls/secrets.ts';
 import type { SimulationRun } from '../run.ts';
 import type { RowsByTable } from '../tables/store.ts';
 import { limits } from './limits.ts';
-import { externalEffectsOf, oldValuesOf, rowsOnlyIn, type TrialObservation } from './observation.ts';
+import {
+  externalEffectsOf,
+  preexistingValueKeysOf,
+  subtractTableRows,
+  type TrialObservation,
+} from './observation.ts';
 import { deadlinesByColumn } from './timers.ts';
-import type { TimerWriteTracker } from './timing.ts';
+import type { TimerDrivenWriteTracker } from './timing.ts';
 import { ExplorationTrial } from './trial.ts';
 
 export type TrialScript = (trial: ExplorationTrial) => Promise<unknown>;
 
 /** What a system has before its first call. */
-export interface InitialState {
+export interface InitialSystemState {
   readonly given: unknown;
   readonly tables: RowsByTable;
 }
@@ -27,7 +32,7 @@ export class ExplorationSession {
    * calls produced.
    */
   isPristine = true;
-  readonly #timing: TimerWriteTracker;
+  readonly #timing: TimerDrivenWriteTracker;
   #tables: RowsByTable = {};
   #oldValues: ReadonlySet<string> = new Set();
   #restorers: (() => Promise<boolean>)[] | undefined;
@@ -35,7 +40,7 @@ export class ExplorationSession {
   /** The time that trials have taken, by the wall clock. */
   #agedMs = 0;
 
-  constructor(run: SimulationRun, timing: TimerWriteTracker) {
+  constructor(run: SimulationRun, timing: TimerDrivenWriteTracker) {
     this.run = run;
     this.#timing = timing;
   }
@@ -48,7 +53,7 @@ export class ExplorationSession {
   /** The names of the deadlines in the rows after the history that are still ahead. */
   readonly deadlines = (): string[] => [...deadlinesByColumn(this.run, this.#tables).keys()];
 
-  async begin(recorded: InitialState | undefined): Promise<InitialState> {
+  async begin(recorded: InitialSystemState | undefined): Promise<InitialSystemState> {
     await this.#play((trial) => trial.settle(), false);
     this.#tables = await this.run.snapshot();
     const actual = { given: this.run.simulated.given, tables: this.#tables };
@@ -69,7 +74,7 @@ export class ExplorationSession {
     const issued = [...this.run.externals.values()].flatMap(({ accepted, responses }) =>
       accepted.map((request) => ({ path: request.path, body: responses.get(request) })),
     );
-    const written = { ...rowsOnlyIn(tables, this.#tables), secrets, outside: bodies, issued };
+    const written = { ...subtractTableRows(tables, this.#tables), secrets, outside: bodies, issued };
     const result = { reply: replies[0] ?? { status: 0 }, written };
     this.#tables = tables;
     this.#restorers = undefined;
@@ -104,8 +109,8 @@ export class ExplorationSession {
     const hasSkippedTime = run.world.universe.epochMs !== epochMs;
     this.#agedMs += hasSkippedTime ? Infinity : Date.now() - startMs;
 
-    const added = rowsOnlyIn(tables, this.#tables);
-    const removed = rowsOnlyIn(this.#tables, tables);
+    const added = subtractTableRows(tables, this.#tables);
+    const removed = subtractTableRows(this.#tables, tables);
     return {
       ...aliases.toRecorded({ replies, added, removed, outside }),
       points: trial.points,
@@ -125,7 +130,7 @@ export class ExplorationSession {
     if (this.#restorers !== undefined) return;
     this.#restorers = [];
     for (const store of this.run.stores) this.#restorers.push(await store.checkpoint());
-    this.#oldValues = oldValuesOf(this.tables);
+    this.#oldValues = preexistingValueKeysOf(this.tables);
   }
 
   async #play(

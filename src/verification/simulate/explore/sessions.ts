@@ -4,10 +4,10 @@ import type { SimulationRun } from '../run.ts';
 import type { RowsByTable } from '../tables/store.ts';
 import { limits } from './limits.ts';
 import type { TrialObservation } from './observation.ts';
-import { ExplorationSession, type InitialState, type TrialScript } from './session.ts';
-import { TimerWriteTracker } from './timing.ts';
+import { ExplorationSession, type InitialSystemState, type TrialScript } from './session.ts';
+import { TimerDrivenWriteTracker } from './timing.ts';
 
-export interface TrialMode {
+export interface TrialExecutionOptions {
   /** Starts the system anew and replays the history, which resets memory and pending events too. */
   readonly isFresh?: boolean | undefined;
   /** Makes trials wait for deferred writes, and record the source line of each fault point. */
@@ -22,12 +22,12 @@ export class ExplorationSessionProvider {
   starts = 0;
   /** The trials that have waited for something to expire. */
   longTrials = 0;
-  readonly timing = new TimerWriteTracker();
+  readonly timing = new TimerDrivenWriteTracker();
   /** Whether each job and stand-in has been used in a session that has been closed. */
   readonly #usage = new Map<string, boolean>();
   readonly #start: (seed: number) => Promise<SimulationRun>;
   readonly #seed: number;
-  #initial: InitialState | undefined;
+  #initial: InitialSystemState | undefined;
   #current: ExplorationSession | undefined;
   #workOfClosed = 0;
 
@@ -58,7 +58,7 @@ export class ExplorationSessionProvider {
   async observe(
     history: readonly ExecutedCall[],
     script: TrialScript,
-    mode: TrialMode = {},
+    mode: TrialExecutionOptions = {},
   ): Promise<TrialObservation> {
     const { isFresh = false, isCareful = false } = mode;
     const session = await this.#sessionAfter(history, isFresh);

@@ -4,34 +4,37 @@ import type { TrialComparator } from './comparison.ts';
 import { limits } from './limits.ts';
 import type { TrialObservation } from './observation.ts';
 import type { TrialScript } from './session.ts';
-import type { ExplorationSessionProvider, TrialMode } from './sessions.ts';
+import type { ExplorationSessionProvider, TrialExecutionOptions } from './sessions.ts';
 import type { ExplorationTrial } from './trial.ts';
 
 /** A call on the first instance, a call with the index of its instance, or a wait in milliseconds. */
-export type SerialAction = SimulatedCall | readonly [call: SimulatedCall, instance: number] | number;
+export type SequentialTrialStep = SimulatedCall | readonly [call: SimulatedCall, instance: number] | number;
 
-const placed = (action: Exclude<SerialAction, number>): readonly [SimulatedCall, number] =>
+const placed = (action: Exclude<SequentialTrialStep, number>): readonly [SimulatedCall, number] =>
   'operation' in action ? [action, 0] : action;
 
-async function perform(trial: ExplorationTrial, actions: readonly SerialAction[]): Promise<void> {
+async function perform(trial: ExplorationTrial, actions: readonly SequentialTrialStep[]): Promise<void> {
   for (const action of actions)
     await (typeof action === 'number' ? trial.wait(action) : trial.call(...placed(action)));
 }
 
 /** The system after a history of calls. Every trial begins in this state. */
-export class State {
+export class ExploredSystemState {
   readonly history: readonly ExecutedCall[];
   readonly comparison: TrialComparator;
-  readonly mode: TrialMode;
+  readonly mode: TrialExecutionOptions;
   readonly #sessions: ExplorationSessionProvider;
-  readonly #serial = new Map<string, { actions: readonly SerialAction[]; observation: TrialObservation }>();
+  readonly #serial = new Map<
+    string,
+    { actions: readonly SequentialTrialStep[]; observation: TrialObservation }
+  >();
   readonly #observed = new Map<TrialScript, TrialObservation>();
 
   constructor(
     sessions: ExplorationSessionProvider,
     comparison: TrialComparator,
     history: readonly ExecutedCall[],
-    mode: TrialMode = {},
+    mode: TrialExecutionOptions = {},
   ) {
     this.#sessions = sessions;
     this.comparison = comparison;
@@ -45,8 +48,8 @@ export class State {
   }
 
   /** Returns a copy of this state with the given mode and history, and no cached trial results. */
-  with(mode: TrialMode, history: readonly ExecutedCall[] = this.history): State {
-    return new State(this.#sessions, this.comparison, history, mode);
+  with(mode: TrialExecutionOptions, history: readonly ExecutedCall[] = this.history): ExploredSystemState {
+    return new ExploredSystemState(this.#sessions, this.comparison, history, mode);
   }
 
   /** Drops the cached trial results, because they were recorded before all deferred writes had happened. */
@@ -66,7 +69,7 @@ export class State {
   }
 
   /** Runs calls one at a time, without faults. The result is cached. */
-  async serial(...given: SerialAction[]): Promise<TrialObservation> {
+  async serial(...given: SequentialTrialStep[]): Promise<TrialObservation> {
     const actions = given.filter((action) => action !== 0);
     const key = stringifyLeniently(
       actions.map((action) => {
@@ -86,7 +89,7 @@ export class State {
    * Runs calls again, at a later time and with other ids, to learn which values vary. Resolves to whether the
    * result is repeatable.
    */
-  async repeat(actions: readonly SerialAction[], round = 0): Promise<boolean> {
+  async repeat(actions: readonly SequentialTrialStep[], round = 0): Promise<boolean> {
     const first = await this.serial(...actions);
     const again = await this.observe(async (trial) => {
       if (round === 0) await trial.sleep(limits.stallMs);

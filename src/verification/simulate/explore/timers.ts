@@ -5,7 +5,7 @@ import type { CallableOperation, SimulatedCall } from '../calls/call.ts';
 import { splitIntoSingularWords } from '../calls/values.ts';
 import { limits as runLimits } from '../limits.ts';
 import type { SimulationRun } from '../run.ts';
-import { clockTimerName } from '../tables/platform-work.ts';
+import { clockAdvanceTimerName } from '../tables/platform-work.ts';
 import type { RowsByTable } from '../tables/store.ts';
 import { parseTimestamp } from './comparison.ts';
 import { limits } from './limits.ts';
@@ -38,11 +38,11 @@ function pseudoCall(
  * Returns a pseudo-call that makes the delayed work of this name due, or moves the clocks past the deadlines
  * of this name.
  */
-export function timerCall(name: string): SimulatedCall {
+export function fireTimerPseudoCall(name: string): SimulatedCall {
   if (isApplicationTimerName(name)) return applicationTimerCall(name);
   const isDeadline = name.startsWith(deadlinePrefix);
 
-  return pseudoCall(name, isDeadline || name === clockTimerName, async (run) => {
+  return pseudoCall(name, isDeadline || name === clockAdvanceTimerName, async (run) => {
     run.world.tell({ type: 'note', from: run.client.name, text: `${name} becomes due` });
     if (isDeadline) skipTo(run, deadlinesByColumn(run, await run.snapshot()).get(name) ?? 0);
     await run.fire(name);
@@ -69,7 +69,7 @@ function applicationTimerCall(name: string): SimulatedCall {
 }
 
 /** Returns the call that lets the same timer expire in the second instance, without moving the clocks. */
-export function secondInstanceTimerCall({ operation: { name } }: SimulatedCall): SimulatedCall {
+export function secondInstanceTimerPseudoCall({ operation: { name } }: SimulatedCall): SimulatedCall {
   return pseudoCall(`${name} in a second instance`, true, (run) => expireTimer(run, name, 1));
 }
 
@@ -86,12 +86,12 @@ async function expireTimer(run: SimulationRun, name: string, instance: number): 
 export const isApplicationTimer = ({ operation }: SimulatedCall): boolean =>
   operation.isTimer === true && isApplicationTimerName(operation.name);
 
-export const passesDeadline = ({ operation }: SimulatedCall): boolean =>
+export const isDeadlineExpiryCall = ({ operation }: SimulatedCall): boolean =>
   operation.name.startsWith(deadlinePrefix);
 
 /**
  * Returns the latest time in each column of deadlines, such as `expires_at`, if it is still ahead. The keys
- * are names for `timerCall`. Runs in a simulated process.
+ * are names for `fireTimerPseudoCall`. Runs in a simulated process.
  */
 export function deadlinesByColumn(run: SimulationRun, tables: RowsByTable): Map<string, number> {
   const deadlines = new Map<string, number>();
@@ -124,7 +124,7 @@ function skipTo(run: SimulationRun, timeMs: number): void {
 }
 
 /** Moves the clocks to `leadMs` before the schedule of this index is due. */
-export function approachScheduleCall(index: number, leadMs: number): SimulatedCall {
+export function advanceToSchedulePseudoCall(index: number, leadMs: number): SimulatedCall {
   return pseudoCall(`the moment before schedule ${index + 1}`, true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;
     skipTo(run, dueMs - leadMs - limits.stallMs);
@@ -133,8 +133,8 @@ export function approachScheduleCall(index: number, leadMs: number): SimulatedCa
   });
 }
 
-/** Returns the call that runs the schedule after `approachScheduleCall` has moved the clocks close to it. */
-export function runScheduleCall(index: number): SimulatedCall {
+/** Returns the call that runs the schedule after `advanceToSchedulePseudoCall` has moved the clocks close to it. */
+export function runSchedulePseudoCall(index: number): SimulatedCall {
   return pseudoCall('a schedule', true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;
     const isStillAhead = dueMs - Date.now() <= limits.serialLeadMs;

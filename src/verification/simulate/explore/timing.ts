@@ -7,7 +7,7 @@ const statementOf = ({ tables, detail = '' }: FaultPoint): string =>
   `${tables} ${detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/\d+/g, '')}`;
 
 /** Tracks the writes that the application makes on its own timers, without being called. */
-export class TimerWriteTracker {
+export class TimerDrivenWriteTracker {
   /** The tables and hosts that the application writes to without being called. */
   readonly periodic = new Set<string>();
   readonly #polls = new Set<string>();

@@ -3,15 +3,15 @@ import { type CallableOperation, isSuccessReply, type SimulatedCall } from '../c
 import { stringifyLeniently } from '../calls/values.ts';
 import {
   type CandidateCall,
-  describeCallOverlap,
-  movesClock,
+  describeSharedCallInputs,
+  isClockAdvancingCall,
   tablesAtFaultPoints,
   writesAnyTable,
 } from './candidate.ts';
 import type { ExplorationCoverage } from './coverage.ts';
 import type { ExplorationFrontier } from './frontier.ts';
 import { limits } from './limits.ts';
-import { passesDeadline } from './timers.ts';
+import { isDeadlineExpiryCall } from './timers.ts';
 
 /** The bonus for an operation's first use in a walk, which is the use most likely to enable other calls. */
 const firstUseBonus = 0.5;
@@ -118,7 +118,7 @@ export class RandomWalk {
   branchesOf(candidates: readonly CandidateCall[]): CandidateCall[] {
     return this.#isEntering
       ? []
-      : candidates.filter(({ call, isWriter }) => isWriter || passesDeadline(call));
+      : candidates.filter(({ call, isWriter }) => isWriter || isDeadlineExpiryCall(call));
   }
 
   /** Chooses the next call of the walk. Returns undefined if no call would lead to a new state. */
@@ -177,7 +177,8 @@ export class RandomWalk {
       candidate.call.operation === last.operation &&
       !burst.amounts.has(candidate.amounts);
     const similarity = (candidate: CandidateCall): number =>
-      describeCallOverlap(candidate.call, last).length - (`${candidate.labels}` === `${labels}` ? 0 : 100);
+      describeSharedCallInputs(candidate.call, last).length -
+      (`${candidate.labels}` === `${labels}` ? 0 : 100);
     const [next] = candidates.filter(goesOn).sort((a, b) => similarity(b) - similarity(a));
 
     if (next === undefined) burst.missesLeft -= 1;
@@ -192,7 +193,7 @@ export class RandomWalk {
   /** Whether a call can lead to a new state. Even one that writes nothing may return a token or new ids. */
   #leadsOn(candidate: CandidateCall): boolean {
     const { call, alone, isWriter } = candidate;
-    if (isWriter) return !movesClock(call);
+    if (isWriter) return !isClockAdvancingCall(call);
     if (this.#addsUser(candidate)) return true;
 
     const { name, method } = call.operation;

@@ -1,21 +1,21 @@
 import { describeError } from '../../../foundation/std/index.ts';
 import { describeFaultPoint } from '../points.ts';
-import { type FindingEvidence, findingId, type RawExploration } from '../report/finding.ts';
+import { type FindingEvidence, findingId, type UnclassifiedExplorationResult } from '../report/finding.ts';
 import type { ScenarioRunResult } from '../seeds/play.ts';
-import type { RunFaultsAndLog } from '../world.ts';
+import type { SimulationRunContext } from '../world.ts';
 import type { StateExplorerOptions } from './explorer.ts';
 import { limits } from './limits.ts';
 
 type Fault = 'crash' | 'pause';
 
 /** Runs a scenario without random faults. `prepare` runs before its workload. */
-type PlayScenario = (prepare: (world: RunFaultsAndLog) => void) => Promise<ScenarioRunResult>;
+type PlayScenario = (prepare: (world: SimulationRunContext) => void) => Promise<ScenarioRunResult>;
 
 /** Runs a scenario twice for each of its fault points: once with a crash there, and once with a stall. */
 export async function exploreWithInvariant(
   play: PlayScenario,
   { faults, until = '', isOutOfTime }: Pick<StateExplorerOptions, 'faults' | 'until' | 'isOutOfTime'>,
-): Promise<RawExploration> {
+): Promise<UnclassifiedExplorationResult> {
   const evidence = new Map<string, FindingEvidence>();
   const note = ({ run, failure }: ScenarioRunResult, cause: string): void => {
     if (failure === undefined) return;
@@ -83,7 +83,7 @@ export async function exploreWithInvariant(
  * Injects a fault at the point with this index. The index is stable because a seed passes the same points in
  * the same order until the first fault.
  */
-function strike(world: RunFaultsAndLog, index: number, kind: Fault): void {
+function strike(world: SimulationRunContext, index: number, kind: Fault): void {
   let passed = 0;
   world.needsSites = true;
   world.onPoint = (process, point) => {

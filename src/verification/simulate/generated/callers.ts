@@ -1,4 +1,9 @@
-import { type Caller, type CallSourceContext, type ExecutedCall, isSuccessReply } from '../calls/call.ts';
+import {
+  type Caller,
+  type CallGenerationContext,
+  type ExecutedCall,
+  isSuccessReply,
+} from '../calls/call.ts';
 import { fieldNamesInPath, jsonLeavesOf } from '../calls/values.ts';
 import type { ScenarioSettings } from '../scenario.ts';
 
@@ -16,7 +21,7 @@ const strangers: readonly Caller[] = [{ name: 'ada' }, { name: 'bob' }, { name: 
 
 /** The callers that calls can be made as, the newest last. */
 export function availableCallersOf(
-  { history, given }: Pick<CallSourceContext, 'history' | 'given'>,
+  { history, given }: Pick<CallGenerationContext, 'history' | 'given'>,
   users: ScenarioSettings['users'] = [],
 ): readonly Caller[] {
   const prepared: readonly Partial<Caller>[] = Object(given).callers ?? [];

@@ -1,7 +1,7 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { type CallSourceContext, type DescribedOperation, isSuccessReply } from '../calls/call.ts';
+import { type CallGenerationContext, type DescribedOperation, isSuccessReply } from '../calls/call.ts';
 import { fieldNamesInPath, jsonLeavesOf, splitIntoSingularWords } from '../calls/values.ts';
-import { eventIdField, isWebhook } from '../calls/webhooks.ts';
+import { isWebhook, webhookEventIdPattern } from '../calls/webhooks.ts';
 import { matchesPattern, numericRangeOf } from './scalars.ts';
 import type { GeneratedField } from './schema-values.ts';
 
@@ -10,7 +10,7 @@ const factsPerValueMax = 60;
 const newEventChance = 0.7;
 
 /** A value that an earlier call had or returned, or that a row holds. */
-export interface KnownValue {
+export interface ReusableInputValue {
   readonly value: string | number;
   /** The words of its field's name. */
   readonly name: readonly string[];
@@ -30,21 +30,22 @@ const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|ot
 const loginField = /^(email|username|login|password|name)$/;
 const isParameter = (segment: string): boolean => /^[:{]/.test(segment);
 
-const wasIssued = ({ origin }: KnownValue): boolean => origin === 'response' || origin === 'outside';
+const wasIssued = ({ origin }: ReusableInputValue): boolean =>
+  origin === 'response' || origin === 'outside';
 
 export const isSignInOperation = ({ name, path }: DescribedOperation): boolean =>
   /(sign|log).?in|session|authenticate|token/i.test(`${name.split('.').at(-1)} ${path}`);
 
-export function collectKnownValues({
+export function collectReusableInputValues({
   history,
   tables,
   given,
-}: Pick<CallSourceContext, 'history' | 'tables' | 'given'>): KnownValue[] {
-  const facts: KnownValue[] = [];
+}: Pick<CallGenerationContext, 'history' | 'tables' | 'given'>): ReusableInputValue[] {
+  const facts: ReusableInputValue[] = [];
   const add = (
     data: unknown,
     about: string,
-    rest: Pick<KnownValue, 'origin' | 'age' | 'inputOf'>,
+    rest: Pick<ReusableInputValue, 'origin' | 'age' | 'inputOf'>,
     together = new Set(),
   ): void => {
     for (const leaf of jsonLeavesOf(data).slice(0, factsPerValueMax)) {
@@ -89,13 +90,13 @@ export function collectKnownValues({
 }
 
 /** Chooses known values for the fields of one input, so that they are consistent with each other. */
-export class KnownValueChooser {
-  readonly #facts: readonly KnownValue[];
+export class ReusableInputValueChooser {
+  readonly #facts: readonly ReusableInputValue[];
   readonly #operation: DescribedOperation;
   readonly #random: Prng;
-  readonly #chosen: KnownValue[] = [];
+  readonly #chosen: ReusableInputValue[] = [];
 
-  constructor(facts: readonly KnownValue[], operation: DescribedOperation, random: Prng) {
+  constructor(facts: readonly ReusableInputValue[], operation: DescribedOperation, random: Prng) {
     this.#facts = facts;
     this.#operation = operation;
     this.#random = random;
@@ -115,9 +116,14 @@ export class KnownValueChooser {
     // issued, whatever the field's name.
     const isFromProvider = isWebhook(this.#operation) && !isInPath;
     const isTopLevel = field.path.filter((part) => part !== 'body').length === 1;
-    if (isFromProvider && isTopLevel && eventIdField.test(key) && this.#random.chance(newEventChance))
+    if (
+      isFromProvider &&
+      isTopLevel &&
+      webhookEventIdPattern.test(key) &&
+      this.#random.chance(newEventChance)
+    )
       return undefined;
-    const floorOf = ({ origin, name: words }: KnownValue): number =>
+    const floorOf = ({ origin, name: words }: ReusableInputValue): number =>
       isFromProvider && isReference && origin === 'outside' && identifier.test(words.at(-1) ?? '') ? 4 : 0;
 
     const own = name.filter((word) => !identifier.test(word) && !party.test(word));
@@ -139,7 +145,7 @@ export class KnownValueChooser {
   }
 
   /** Prefers recent values, so that calls contend for the same rows, and values that occurred together. */
-  #preference({ value, age, together, origin, name }: KnownValue, isReference: boolean): number {
+  #preference({ value, age, together, origin, name }: ReusableInputValue, isReference: boolean): number {
     const others = this.#chosen.filter((other) => other.value !== value);
     const isRelated = others.some((other) => typeof other.value === 'string' && together.has(other.value));
     const isTaken = others.length < this.#chosen.length && isReference;
@@ -160,7 +166,7 @@ export class KnownValueChooser {
    * Whether this operation is a sign-in that has already used the value. Signing in a different user adds
    * more coverage.
    */
-  #hasSignedIn(value: KnownValue['value']): boolean {
+  #hasSignedIn(value: ReusableInputValue['value']): boolean {
     const { name } = this.#operation;
     return (
       isSignInOperation(this.#operation) &&
@@ -168,7 +174,12 @@ export class KnownValueChooser {
     );
   }
 
-  #reuseChance(fact: KnownValue, name: readonly string[], isReference: boolean, isInPath: boolean): number {
+  #reuseChance(
+    fact: ReusableInputValue,
+    name: readonly string[],
+    isReference: boolean,
+    isInPath: boolean,
+  ): number {
     if (fact.origin === 'setup' || name.includes('version')) return 0.85;
     if (loginField.test(name.at(-1) ?? '') && isSignInOperation(this.#operation)) return 0.9;
     if (!isReference) return 0.5;
@@ -182,7 +193,7 @@ export class KnownValueChooser {
 
 /** Scores how well a known value fits a field. Zero rules it out. */
 function relevance(
-  fact: KnownValue,
+  fact: ReusableInputValue,
   name: readonly string[],
   subject: readonly string[],
   isReference: boolean,

@@ -7,7 +7,7 @@ const referenceField = /(^id|Id|_id|^from|^to|^source|^target)$/;
  * Returns a call with the roles in it exchanged: Bob invites Ada where Ada invited Bob, or B moves into A
  * where A moved into B. Two such calls write different rows, and each may pass a check that the other breaks.
  */
-export function withRolesSwapped(
+export function swapCallParticipants(
   call: SimulatedCall,
   callers: readonly Caller[],
   history: readonly ExecutedCall[],

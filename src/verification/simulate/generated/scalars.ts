@@ -3,7 +3,7 @@ import type { JsonSchema } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { splitIntoSingularWords } from '../calls/values.ts';
 
-export const pick = <T>(random: Prng, choices: readonly T[]): T =>
+export const pickRandomChoice = <T>(random: Prng, choices: readonly T[]): T =>
   choices[Math.floor(random.fraction() * choices.length)] as T;
 
 const textLengthMax = 5_000;
@@ -44,9 +44,9 @@ function ordinaryText(kind: unknown, words: readonly string[], random: Prng): st
   const instant = (unitMs?: number): string => new Date(instantMs(words, random, unitMs)).toISOString();
   switch (kind) {
     case 'email':
-      return `${pick(random, people)}${number}@example.com`;
+      return `${pickRandomChoice(random, people)}${number}@example.com`;
     case 'username':
-      return `${pick(random, people)}${number}`;
+      return `${pickRandomChoice(random, people)}${number}`;
     case 'password':
       return `Correct-horse-${number}!`;
     case 'uuid':
@@ -96,14 +96,14 @@ export function generateText(schema: JsonSchema, name: string, random: Prng, isA
   const { minLength = 0, maxLength } = schema as Record<string, number>;
   const words = splitIntoSingularWords(name);
   const formatted = ordinaryText(schema.format, words, random) ?? ordinaryText(words.at(-1), words, random);
-  let text = formatted ?? `${pick(random, things)}${random.below(1_000)}`;
+  let text = formatted ?? `${pickRandomChoice(random, things)}${random.below(1_000)}`;
 
-  if (isAwkward && schema.format === 'email') text = pick(random, awkwardEmails);
+  if (isAwkward && schema.format === 'email') text = pickRandomChoice(random, awkwardEmails);
   if (isAwkward && formatted === undefined) {
     const boundaries = [minLength, Math.min(maxLength ?? 40, textLengthMax)].map((length) =>
       'x'.repeat(length),
     );
-    text = pick(random, random.chance(0.3) ? boundaries : awkwardTexts);
+    text = pickRandomChoice(random, random.chance(0.3) ? boundaries : awkwardTexts);
   }
   text = text.padEnd(Math.min(minLength, textLengthMax), 'x').slice(0, maxLength).toWellFormed();
 
@@ -136,14 +136,15 @@ export function numericRangeOf(schema: JsonSchema): { readonly min: number; read
 /** Generates a number from a few small values, so that stocks, balances and quotas run out. */
 export function generateNumber(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): number {
   const { min, max } = numericRangeOf(schema);
-  if (isAwkward) return pick(random, [min, max, Math.min(max, Math.max(min, 0))].filter(Number.isFinite));
+  if (isAwkward)
+    return pickRandomChoice(random, [min, max, Math.min(max, Math.max(min, 0))].filter(Number.isFinite));
 
   const words = splitIntoSingularWords(name);
   const isInstant = max === Infinity && words.some((word) => word === 'at' || word === 'timestamp');
   if (isInstant && words.includes('ms')) return instantMs(words, random);
 
   const isMoney = words.some((word) => /^(cent|amount|price|balance|total|credit|point|byte)$/.test(word));
-  const wanted = pick(random, isMoney ? [1, 10, 100, 100, 250, 1_000] : [1, 1, 1, 2, 2, 3, 10]);
+  const wanted = pickRandomChoice(random, isMoney ? [1, 10, 100, 100, 250, 1_000] : [1, 1, 1, 2, 2, 3, 10]);
   const scaled = Number(schema.multipleOf ?? 1) * (wanted + (isEnd(words) ? 2 : 0));
   return Math.min(max, scaled < min ? min + scaled * random.below(2) : scaled);
 }

@@ -1,16 +1,16 @@
 import {
   type CallReply,
-  type CallSource,
   type DescribedOperation,
   type ExecutedCall,
   isSuccessReply,
   replyOutcomeOf,
   type SimulatedCall,
+  type SimulatedCallSource,
 } from '../calls/call.ts';
 import { describeCall } from '../report/describe.ts';
-import { currentRun, type SimulationRun } from '../run.ts';
+import { currentSimulationRun, type SimulationRun } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
-import { pick } from './scalars.ts';
+import { pickRandomChoice } from './scalars.ts';
 import { GeneratedCallSource } from './source.ts';
 
 const clients = 3;
@@ -18,15 +18,18 @@ const callsPerClient = 5;
 const unauthenticated = 401;
 
 /** Whether a problem was accepted, so that no seed should fail for it. */
-export type IsAcceptedProblem = (check: 'error' | 'background', subject: string) => boolean;
+export type AcceptedProblemPredicate = (check: 'error' | 'background', subject: string) => boolean;
 
 /**
  * The default workload of random seeds, for a simulation without a scenario. It fails on a server error that
  * no injected fault explains.
  */
-export function generatedWorkload(source: CallSource, isKnown: IsAcceptedProblem): Scenario['workload'] {
+export function generatedWorkload(
+  source: SimulatedCallSource,
+  isKnown: AcceptedProblemPredicate,
+): Scenario['workload'] {
   return async ({ random, sleep, given }) => {
-    const run = currentRun();
+    const run = currentSimulationRun();
     const history: ExecutedCall[] = [];
     const hasSucceeded = (name: string): boolean =>
       history.some(({ call, reply }) => call.operation.name === name && isSuccessReply(reply));
@@ -60,8 +63,8 @@ export function generatedWorkload(source: CallSource, isKnown: IsAcceptedProblem
     const client = async (): Promise<void> => {
       for (let count = 0; count < callsPerClient; count++) {
         const operations = usableOperations();
-        const drawn = [pick(random, operations), pick(random, operations)];
-        const operation = drawn.find(({ name }) => !hasSucceeded(name)) ?? pick(random, drawn);
+        const drawn = [pickRandomChoice(random, operations), pickRandomChoice(random, operations)];
+        const operation = drawn.find(({ name }) => !hasSucceeded(name)) ?? pickRandomChoice(random, drawn);
         const call = await source.generate(operation, situation, random.chance(0.1));
         if (call === undefined) run.outcomes.count(operation.name, 'no input found');
         else await send(call);
@@ -89,20 +92,22 @@ function isUnexplained({ status, reason }: CallReply, { world, externals }: Simu
  * Wraps a workload so that its errors are ignored once a fault has been injected, since it may assume that
  * calls succeed.
  */
-export function tolerantWorkload(workload: Scenario['workload']): Scenario['workload'] {
+export function ignoreErrorsAfterFaults(workload: Scenario['workload']): Scenario['workload'] {
   return async (simulated) => {
     try {
       await workload(simulated);
     } catch (error) {
-      if (currentRun().world.faults.length === 0) throw error;
+      if (currentSimulationRun().world.faults.length === 0) throw error;
     }
   };
 }
 
 /** The default invariant: all jobs, events and transactions finish. */
-export function backgroundWorkInvariant(isKnown: IsAcceptedProblem): () => Promise<void> {
+export function backgroundWorkInvariant(isKnown: AcceptedProblemPredicate): () => Promise<void> {
   return async () => {
-    const problem = (await currentRun().unfinished()).find((text) => !isKnown('background', text));
+    const problem = (await currentSimulationRun().unfinished()).find(
+      (text) => !isKnown('background', text),
+    );
     if (problem !== undefined) throw new Error(problem);
   };
 }

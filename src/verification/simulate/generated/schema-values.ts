@@ -1,7 +1,7 @@
 import { type JsonSchema, schemaAlternativesOf } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { isRecord } from '../calls/values.ts';
-import { generateNumber, generateText, pick } from './scalars.ts';
+import { generateNumber, generateText, pickRandomChoice } from './scalars.ts';
 
 const depthMax = 5;
 
@@ -29,7 +29,7 @@ export function generateValue(root: JsonSchema, options: GenerateValueOptions): 
     const schema =
       preferNonNull(schemaAlternativesOf(given, root), ({ type }) => type === 'null', random) ?? {};
     if ('const' in schema) return schema.const;
-    if (schema.enum !== undefined) return pick(random, schema.enum);
+    if (schema.enum !== undefined) return pickRandomChoice(random, schema.enum);
 
     const types = [schema.type ?? (schema.properties ? 'object' : 'string')].flat();
     const type = preferNonNull(types, (each) => each === 'null', random) ?? 'null';
@@ -39,7 +39,7 @@ export function generateValue(root: JsonSchema, options: GenerateValueOptions): 
     if (known !== undefined) return known;
 
     const examples = [...examplesOf(given), ...examplesOf(schema)];
-    if (examples.length > 0 && !isAwkward && random.chance(0.6)) return pick(random, examples);
+    if (examples.length > 0 && !isAwkward && random.chance(0.6)) return pickRandomChoice(random, examples);
     if (isText) return generateText(schema, path.at(-1) ?? '', random, isAwkward);
     if (isNumber) return generateNumber(schema, path.at(-1) ?? '', random, isAwkward);
     if (type === 'boolean') return random.chance(0.5);
@@ -65,7 +65,7 @@ export function generateValue(root: JsonSchema, options: GenerateValueOptions): 
 
   const array = (schema: JsonSchema, path: readonly string[], depth: number): unknown[] => {
     const { minItems = 0, maxItems = 3 } = schema as Record<string, number>;
-    const wanted = depth < depthMax ? pick(random, isAwkward ? [0, 20] : [1, 1, 2]) : 0;
+    const wanted = depth < depthMax ? pickRandomChoice(random, isAwkward ? [0, 20] : [1, 1, 2]) : 0;
     const length = Math.max(minItems, Math.min(maxItems, wanted));
     const items = schema.prefixItems ?? Array.from({ length }, () => schema.items ?? {});
     return items.map((item) => generate(item, path, depth + 1));
@@ -95,7 +95,7 @@ function preferNonNull<T>(
   random: Prng,
 ): T | undefined {
   const others = choices.filter((choice) => !isNull(choice));
-  return pick(random, others.length > 0 && random.chance(0.7) ? others : choices);
+  return pickRandomChoice(random, others.length > 0 && random.chance(0.7) ? others : choices);
 }
 
 function examplesOf({ examples, example, default: fallback }: JsonSchema): unknown[] {

@@ -1,16 +1,21 @@
 import type {
   Caller,
-  CallSource,
-  CallSourceContext,
+  CallGenerationContext,
   DescribedOperation,
   SimulatedCall,
+  SimulatedCallSource,
 } from '../calls/call.ts';
 import { isRecord, jsonLeavesOf, mapLeaves, stringifyLeniently } from '../calls/values.ts';
 import type { ScenarioSettings } from '../scenario.ts';
 import { availableCallersOf } from './callers.ts';
-import { collectKnownValues, isSignInOperation, type KnownValue, KnownValueChooser } from './facts.ts';
-import { withRolesSwapped } from './mirror.ts';
-import { pick } from './scalars.ts';
+import {
+  collectReusableInputValues,
+  isSignInOperation,
+  type ReusableInputValue,
+  ReusableInputValueChooser,
+} from './facts.ts';
+import { swapCallParticipants } from './mirror.ts';
+import { pickRandomChoice } from './scalars.ts';
 import { enumVariantsOf, type GeneratedField, generateValue } from './schema-values.ts';
 
 const attemptsMax = 20;
@@ -27,10 +32,10 @@ const choicesPerStep = 3;
  */
 const internalWalkPeriod = 3;
 
-type Knowledge = Pick<CallSourceContext, 'history' | 'tables' | 'given' | 'random'>;
+type Knowledge = Pick<CallGenerationContext, 'history' | 'tables' | 'given' | 'random'>;
 
 /** Generates calls from JSON Schemas, with the ids and the credentials that earlier calls returned. */
-export class GeneratedCallSource implements CallSource {
+export class GeneratedCallSource implements SimulatedCallSource {
   readonly isScript = false;
   readonly operations: readonly DescribedOperation[];
   readonly toleratesServerErrors: boolean;
@@ -42,15 +47,15 @@ export class GeneratedCallSource implements CallSource {
     {
       users,
       toleratesServerErrors = false,
-    }: Pick<ScenarioSettings & CallSource, 'users' | 'toleratesServerErrors'> = {},
+    }: Pick<ScenarioSettings & SimulatedCallSource, 'users' | 'toleratesServerErrors'> = {},
   ) {
     this.toleratesServerErrors = toleratesServerErrors;
     this.operations = operations;
     this.#users = users;
   }
 
-  async propose(situation: CallSourceContext): Promise<SimulatedCall[]> {
-    const facts = collectKnownValues(situation);
+  async propose(situation: CallGenerationContext): Promise<SimulatedCall[]> {
+    const facts = collectReusableInputValues(situation);
     const mustSignIn = this.#mustSignIn(situation);
     const calls: (SimulatedCall | undefined)[] = [];
 
@@ -79,7 +84,7 @@ export class GeneratedCallSource implements CallSource {
     return callers.some(({ token, cookies, headers, user }) => token || cookies || headers || user);
   }
 
-  #mustSignIn(situation: CallSourceContext): boolean {
+  #mustSignIn(situation: CallGenerationContext): boolean {
     const guarded = this.operations.filter(({ auth }) => auth === 'required');
     return !this.hasCredentials(situation) && !guarded.some(({ name }) => situation.hasSucceeded(name));
   }
@@ -88,8 +93,8 @@ export class GeneratedCallSource implements CallSource {
   async #furtherCalls(
     first: SimulatedCall | undefined,
     operation: DescribedOperation,
-    situation: CallSourceContext,
-    facts: readonly KnownValue[],
+    situation: CallGenerationContext,
+    facts: readonly ReusableInputValue[],
   ): Promise<(SimulatedCall | undefined)[]> {
     const { random, history } = situation;
     const calls: (SimulatedCall | undefined)[] = this.#asRivals(first, situation);
@@ -98,7 +103,7 @@ export class GeneratedCallSource implements CallSource {
     if (isVaried) calls.push(await this.#vary(first, operation, situation, facts));
 
     if (first !== undefined && operation.method !== 'GET') {
-      const mirror = withRolesSwapped(first, availableCallersOf(situation, this.#users), history);
+      const mirror = swapCallParticipants(first, availableCallersOf(situation, this.#users), history);
       if (mirror !== undefined && (await operation.accepts?.(mirror.input)) !== false) calls.push(mirror);
       calls.push(...(await withOtherChoices(first, operation, random)));
     }
@@ -161,11 +166,15 @@ export class GeneratedCallSource implements CallSource {
     operation: DescribedOperation,
     knowledge: Knowledge,
     isAwkward: boolean,
-    facts: readonly KnownValue[] = collectKnownValues(knowledge),
+    facts: readonly ReusableInputValue[] = collectReusableInputValues(knowledge),
   ): Promise<SimulatedCall | undefined> {
     const { random } = knowledge;
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      const chooser = new KnownValueChooser(attempt < attemptsMax / 2 ? facts : [], operation, random);
+      const chooser = new ReusableInputValueChooser(
+        attempt < attemptsMax / 2 ? facts : [],
+        operation,
+        random,
+      );
       const known = (field: GeneratedField): unknown => chooser.choose(field);
       const input = operation.input && generateValue(operation.input, { random, isAwkward, known });
       confirmPassword(input);
@@ -209,7 +218,7 @@ export class GeneratedCallSource implements CallSource {
     call: SimulatedCall | undefined,
     operation: DescribedOperation,
     knowledge: Knowledge,
-    facts: readonly KnownValue[],
+    facts: readonly ReusableInputValue[],
   ): Promise<SimulatedCall | undefined> {
     const { random } = knowledge;
     const other =
@@ -236,7 +245,7 @@ export class GeneratedCallSource implements CallSource {
       return isSignInOperation(operation) || hasPassword || random.chance(0.2) ? undefined : visitor;
     }
     if (operation.auth === 'optional' && random.chance(0.2)) return undefined;
-    if (random.chance(0.3)) return pick(random, callers);
+    if (random.chance(0.3)) return pickRandomChoice(random, callers);
 
     const values = new Set(jsonLeavesOf(input).map(({ value }) => value));
     const signed = history.filter(({ call }) => call.caller !== undefined);
@@ -252,7 +261,7 @@ export class GeneratedCallSource implements CallSource {
 async function withOtherChoices(
   call: SimulatedCall,
   operation: DescribedOperation,
-  random: CallSourceContext['random'],
+  random: CallGenerationContext['random'],
 ): Promise<SimulatedCall[]> {
   if (operation.input === undefined) return [];
   const inputs = enumVariantsOf(operation.input, call.input);
@@ -281,13 +290,13 @@ function mix(
   own: unknown,
   theirs: unknown,
   operation: DescribedOperation,
-  random: CallSourceContext['random'],
+  random: CallGenerationContext['random'],
 ): unknown {
   if (!isRecord(own) || !isRecord(theirs)) return theirs;
   const differing = Object.keys(theirs).filter(
     (key) => stringifyLeniently(own[key]) !== stringifyLeniently(theirs[key]),
   );
   const free = differing.filter((key) => !operation.path.includes(`:${key}`));
-  const key = pick(random, free.length > 0 ? free : differing);
+  const key = pickRandomChoice(random, free.length > 0 ? free : differing);
   return key === undefined ? own : { ...own, [key]: mix(own[key], theirs[key], operation, random) };
 }

@@ -2,12 +2,12 @@ import type { Socket } from 'node:net';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import {
-  errorField,
-  MessageReader,
+  encodeQueryMessage,
   messageHeaderLength,
   messageTypeOf,
   type PostgresMessage,
-  query,
+  PostgresMessageReader,
+  postgresErrorField,
   serverMessageTypes,
   type TransactionStatus,
   transactionStatus,
@@ -23,12 +23,12 @@ const settings = `SET lock_timeout = 1; SET statement_timeout = 0;
 /**
  * A real connection. `pg` opens it, and then it carries the messages of one simulated connection at a time.
  */
-export class BackendConnection {
+export class PostgresBackendConnection {
   readonly database: string;
   readonly pid: number;
   status: TransactionStatus = transactionStatus.idle;
   readonly #socket: Socket;
-  readonly #reader = new MessageReader();
+  readonly #reader = new PostgresMessageReader();
   readonly #waiting: PromiseWithResolvers<PostgresMessage[]>[] = [];
   readonly #notifications: PostgresMessage[] = [];
   #received: PostgresMessage[] = [];
@@ -78,7 +78,7 @@ export class BackendConnection {
 
   /** Runs statements of the simulation itself, which must succeed. */
   async command(sql: string): Promise<void> {
-    const problem = errorField(await this.send([query(sql)]), 'text');
+    const problem = postgresErrorField(await this.send([encodeQueryMessage(sql)]), 'text');
     if (problem !== undefined)
       throw new SimulationEscapeError(
         `made "${sql.slice(0, 40)}" fail (${problem})`,

@@ -1,5 +1,8 @@
-import { sqlOutlineOf, usesPlatformTables } from '../../../storage/database/engines/index.ts';
-import { type TimeoutChange, timeoutMsOf } from './timeouts.ts';
+import {
+  stripSqlLiteralsAndComments,
+  usesPlatformTables,
+} from '../../../storage/database/engines/index.ts';
+import { type SessionTimeoutChange, timeoutMsOf } from './timeouts.ts';
 import { virtualizeSql } from './virtual-sql.ts';
 
 /** What the simulation needs to know about the SQL text of a Query or Parse message. */
@@ -9,7 +12,7 @@ export interface SqlCommand {
   readonly rewritten: string;
   /** The time that its `pg_sleep` calls take. */
   readonly sleepMs: number;
-  readonly timeouts: readonly TimeoutChange[];
+  readonly timeouts: readonly SessionTimeoutChange[];
   /** Whether it is transaction control, such as BEGIN or SAVEPOINT, which must not run in a savepoint. */
   readonly isControl: boolean;
   readonly begins: boolean;
@@ -46,7 +49,7 @@ export function analyzeSql(sql: string): SqlCommand {
 }
 
 function readCommand(sql: string): SqlCommand {
-  const timeouts: TimeoutChange[] = [];
+  const timeouts: SessionTimeoutChange[] = [];
   let sleepMs = 0;
   const rewritten = virtualizeSql(sql)
     .replace(timeoutSetting, (_, local, name, value) => {
@@ -58,8 +61,8 @@ function readCommand(sql: string): SqlCommand {
       return 'pg_sleep(0)';
     });
 
-  const outline = sqlOutlineOf(sql);
-  // `sqlOutlineOf` lowers the case and replaces unusual characters of quoted names by `_`. This undoes that.
+  const outline = stripSqlLiteralsAndComments(sql);
+  // `stripSqlLiteralsAndComments` lowers the case and replaces unusual characters of quoted names by `_`. This undoes that.
   const asWritten = (name: string): string =>
     new RegExp(`"(${name.replaceAll('_', '.')})"`, 'i').exec(sql)?.[1] ?? name;
   const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));

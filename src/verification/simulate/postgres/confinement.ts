@@ -1,4 +1,4 @@
-import { mapSql, sqlOutlineOf } from '../../../storage/database/engines/index.ts';
+import { mapSqlSegments, stripSqlLiteralsAndComments } from '../../../storage/database/engines/index.ts';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
 
 const ownDatabase = /^(create|drop) database [^;]*;?$/;
@@ -19,17 +19,17 @@ const wholeServer = new RegExp(
   ].join('|'),
 );
 
-/** Like `sqlOutlineOf`, but it also includes the code in dollar-quoted function bodies. */
+/** Like `stripSqlLiteralsAndComments`, but it also includes the code in dollar-quoted function bodies. */
 function deepOutlineOf(sql: string): string {
   const open = (text: string): string => text.replace(/^(\$\w*\$)([\s\S]*)\1$/, ';$2;');
-  return sqlOutlineOf(mapSql(sql, (code) => code, open));
+  return stripSqlLiteralsAndComments(mapSqlSegments(sql, (code) => code, open));
 }
 
 /**
  * Returns what may run in place of a program's statement. Throws `SimulationEscapeError` if the statement
  * would act outside its database, which it may do only within a private server.
  */
-export function confineSql(sql: string, isPrivateServer: boolean): string {
+export function sandboxSqlStatement(sql: string, isPrivateServer: boolean): string {
   const outline = deepOutlineOf(sql);
   // CREATE and DROP DATABASE become no-ops: the program gets the simulation's database under any name.
   if (ownDatabase.test(outline)) return 'DO $$ BEGIN END $$';

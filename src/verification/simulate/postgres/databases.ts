@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import pg from 'pg';
-import { BackendConnection } from './backend.ts';
+import { PostgresBackendConnection } from './backend.ts';
 import { ServerUnusableError } from './errors.ts';
 import { virtualFunctionsSql } from './virtual-sql.ts';
 
@@ -26,14 +26,14 @@ interface Table {
 interface RealDatabase {
   readonly name: string;
   readonly admin: pg.Client;
-  readonly idle: BackendConnection[];
+  readonly idle: PostgresBackendConnection[];
   /** The statements that bring back the rows and sequences of the snapshot. */
   refill: string;
   isUsed: boolean;
 }
 
 /** The real databases of one simulation. They are created at their first use, and removed at its end. */
-export class RealDatabases {
+export class RealPostgresDatabases {
   /** The ParameterStatus values that the server sends to a new connection, such as its version. */
   readonly parameters = new Map<string, string>();
   readonly #url: string;
@@ -41,7 +41,7 @@ export class RealDatabases {
   #hasSnapshot = false;
   readonly #databases = new Map<string, RealDatabase>();
   readonly #created: string[] = [];
-  readonly #backends: BackendConnection[] = [];
+  readonly #backends: PostgresBackendConnection[] = [];
   #admin!: pg.Client;
 
   constructor(url: string) {
@@ -59,7 +59,7 @@ export class RealDatabases {
       await this.#admin.query(`DROP DATABASE IF EXISTS ${datname}`).catch(() => {});
   }
 
-  async acquire(database: string): Promise<BackendConnection> {
+  async acquire(database: string): Promise<PostgresBackendConnection> {
     const real = this.#databases.get(database) ?? (await this.#create(database));
     real.isUsed = true;
 
@@ -68,13 +68,13 @@ export class RealDatabases {
 
     const client = await this.#connect(real.name);
     const socket = client.connection.stream as Socket;
-    const backend = new BackendConnection(socket, Reflect.get(client, 'processID'), database);
+    const backend = new PostgresBackendConnection(socket, Reflect.get(client, 'processID'), database);
     this.#backends.push(backend);
     await backend.reset();
     return backend;
   }
 
-  async release(backend: BackendConnection): Promise<void> {
+  async release(backend: PostgresBackendConnection): Promise<void> {
     await backend.reset();
     this.#databases.get(backend.database)?.idle.push(backend);
   }

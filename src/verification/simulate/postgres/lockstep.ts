@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
-import type { RunFaultsAndLog } from '../world.ts';
-import { RealDatabases } from './databases.ts';
-import { PollCache } from './polls.ts';
+import type { SimulationRunContext } from '../world.ts';
+import { RealPostgresDatabases } from './databases.ts';
+import { IdlePollResponseCache } from './polls.ts';
 import { PostgresSession } from './session.ts';
 import { readStartupPacket, startupResponse } from './startup.ts';
 
@@ -14,14 +14,14 @@ const tlsAccepted = 'S';
  * runs at a time, in the seed's order, while virtual time stands still.
  */
 export class LockstepPostgres {
-  readonly databases: RealDatabases;
+  readonly databases: RealPostgresDatabases;
   readonly sessions = new Set<PostgresSession>();
   /** Whether the simulation started the server itself, in which case the server holds no real data. */
   readonly isPrivate: boolean;
-  readonly #polls = new Map<string, PollCache>();
+  readonly #polls = new Map<string, IdlePollResponseCache>();
 
   private constructor(url: string, isPrivate: boolean) {
-    this.databases = new RealDatabases(url);
+    this.databases = new RealPostgresDatabases(url);
     this.isPrivate = isPrivate;
   }
 
@@ -37,7 +37,7 @@ export class LockstepPostgres {
   }
 
   /** Serves a connection. If `database` is given, the client gets that database, whichever one it names. */
-  accept(world: RunFaultsAndLog, endpoint: VirtualEndpoint, database?: string): void {
+  accept(world: SimulationRunContext, endpoint: VirtualEndpoint, database?: string): void {
     const close = (): void => endpoint.close();
     const data = (bytes: Buffer): boolean => {
       const opening = readStartupPacket(bytes);
@@ -58,8 +58,8 @@ export class LockstepPostgres {
     endpoint.resume();
   }
 
-  pollsOf(database: string): PollCache {
-    const polls = this.#polls.get(database) ?? new PollCache();
+  pollsOf(database: string): IdlePollResponseCache {
+    const polls = this.#polls.get(database) ?? new IdlePollResponseCache();
     this.#polls.set(database, polls);
     return polls;
   }

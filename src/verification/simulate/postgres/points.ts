@@ -1,13 +1,13 @@
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
 import { describeStatement, type FaultPoint } from '../points.ts';
-import type { RunFaultsAndLog } from '../world.ts';
-import type { CommandExecution, WireStatement } from './statement.ts';
+import type { SimulationRunContext } from '../world.ts';
+import type { PostgresWireStatement, SqlCommandExecution } from './statement.ts';
 import {
   bindParametersOf,
   commandTags,
-  errorField,
   messageTypeOf,
   type PostgresMessage,
+  postgresErrorField,
   serverMessageTypes,
 } from './wire.ts';
 
@@ -18,10 +18,10 @@ type Proceed = (isConnectionLost: boolean) => void;
 const affectedRows = /^(INSERT 0|UPDATE|DELETE|MERGE|SELECT) [1-9]|^TRUNCATE/;
 
 const unique = (names: readonly string[]): string[] => [...new Set(names)];
-const writtenBy = (executions: readonly CommandExecution[]): string[] =>
+const writtenBy = (executions: readonly SqlCommandExecution[]): string[] =>
   unique(executions.flatMap(({ command }) => command.writtenTables));
 
-function describe({ command, bind }: CommandExecution): string {
+function describe({ command, bind }: SqlCommandExecution): string {
   const parameters = bind === undefined ? [] : bindParametersOf(bind);
   return describeStatement({ sql: command.sql, parameters });
 }
@@ -31,19 +31,19 @@ function describe({ command, bind }: CommandExecution): string {
  * the protocol messages, so it works with any driver.
  */
 export class FaultPointReporter {
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #client: VirtualEndpoint;
   /** The commands that have changed rows in the open transaction. */
-  #writes: CommandExecution[] = [];
+  #writes: SqlCommandExecution[] = [];
   #losesResponse = false;
 
-  constructor(world: RunFaultsAndLog, client: VirtualEndpoint) {
+  constructor(world: SimulationRunContext, client: VirtualEndpoint) {
     this.#world = world;
     this.#client = client;
   }
 
   /** Calls `proceed` when the statement may run; never if its client crashes here. */
-  before({ executions }: WireStatement, isIdle: boolean, proceed: Proceed): void {
+  before({ executions }: PostgresWireStatement, isIdle: boolean, proceed: Proceed): void {
     const commitsItself = isIdle && !executions.some(({ command }) => command.begins);
     const commits = commitsItself || executions.some(({ command }) => command.commits);
     const tables = commits ? writtenBy([...this.#writes, ...executions]) : [];
@@ -66,13 +66,13 @@ export class FaultPointReporter {
 
   /** Calls `proceed` when the response may be sent. */
   after(
-    { executions }: WireStatement,
+    { executions }: PostgresWireStatement,
     response: readonly PostgresMessage[],
     isIdle: boolean,
     proceed: Proceed,
   ): void {
     const tags = commandTags(response);
-    const hasFailed = errorField(response, 'code') !== undefined;
+    const hasFailed = postgresErrorField(response, 'code') !== undefined;
     const writes = executions.filter(({ command }) => command.writtenTables.length > 0);
     const hasWritten = writes.length > 0 && tags.some((tag) => affectedRows.test(tag));
     if (hasWritten) this.#writes.push(...writes);
@@ -117,7 +117,7 @@ export class FaultPointReporter {
   }
 
   /** Adds the rows to the run's trace, except catalog rows, whose object ids differ between databases. */
-  #trace(executions: readonly CommandExecution[], response: readonly PostgresMessage[]): void {
+  #trace(executions: readonly SqlCommandExecution[], response: readonly PostgresMessage[]): void {
     if (executions.some(({ command }) => /\bpg_|information_schema/.test(command.sql))) return;
     for (const row of response) {
       if (messageTypeOf(row) === serverMessageTypes.dataRow) this.#world.trace(row);

@@ -1,18 +1,18 @@
-import type { WireStatement } from './statement.ts';
+import type { PostgresWireStatement } from './statement.ts';
 import type { PostgresMessage } from './wire.ts';
 
 /** Caches the responses to the polls of idle services. A poll reaches the server again after a change. */
-export class PollCache {
+export class IdlePollResponseCache {
   /** Responses to health checks. They are cached for good, because no run depends on their content. */
   readonly #healthChecks = new Map<string, PostgresMessage[]>();
   readonly #polls = new Map<string, PostgresMessage[]>();
 
-  recall(statement: WireStatement): PostgresMessage[] | undefined {
+  recall(statement: PostgresWireStatement): PostgresMessage[] | undefined {
     return this.#healthChecks.get(statement.sql) ?? this.#polls.get(pollKey(statement) ?? '');
   }
 
   /** Caches a poll's response, or clears the cached polls. Call it only outside a transaction. */
-  remember(statement: WireStatement, response: PostgresMessage[]): void {
+  remember(statement: PostgresWireStatement, response: PostgresMessage[]): void {
     const key = pollKey(statement);
 
     const isHealthCheck = statement.sql.includes('pg_control_system()');
@@ -26,7 +26,7 @@ export class PollCache {
   }
 }
 
-function pollKey({ executions, names, messages, sql }: WireStatement): string | undefined {
+function pollKey({ executions, names, messages, sql }: PostgresWireStatement): string | undefined {
   const isPoll = executions.length === 1 && executions[0]?.command.isPoll && names.length === 0;
   return isPoll ? sql + Buffer.concat(messages).toString('latin1') : undefined;
 }

@@ -1,32 +1,32 @@
-import type { BackendConnection } from './backend.ts';
-import type { WireStatement } from './statement.ts';
-import { clockSql } from './virtual-sql.ts';
+import type { PostgresBackendConnection } from './backend.ts';
+import type { PostgresWireStatement } from './statement.ts';
+import { setVirtualClockSql } from './virtual-sql.ts';
 import {
   clientMessageTypes,
-  errorField,
-  message,
+  encodePostgresMessage,
   type PostgresMessage,
+  postgresErrorField,
   transactionStatus,
 } from './wire.ts';
 
 const savepoint = 'holdfast_lockstep';
 
 /** Resolves to the backends that `pid` waits for, and cancels its statement. */
-export type ObserveBlockers = (pid: number, isOver: () => boolean) => Promise<number[]>;
+export type FindBlockingBackends = (pid: number, isOver: () => boolean) => Promise<number[]>;
 
 const lockNotAvailable = '55P03';
 
 /** `NOWAIT` fails with the same code as a lock timeout, so the routine that raised it is checked too. */
 const isLockTimeout = (response: readonly PostgresMessage[]): boolean =>
-  errorField(response, 'code') === lockNotAvailable &&
-  errorField(response, 'routine') === 'ProcessInterrupts';
+  postgresErrorField(response, 'code') === lockNotAvailable &&
+  postgresErrorField(response, 'routine') === 'ProcessInterrupts';
 
 /** Runs statements on a real connection. A statement that would wait for a lock is rolled back instead. */
 export class StatementRunner {
-  readonly backend: BackendConnection;
+  readonly backend: PostgresBackendConnection;
   #hasSavepoint = false;
 
-  constructor(backend: BackendConnection) {
+  constructor(backend: PostgresBackendConnection) {
     this.backend = backend;
   }
 
@@ -35,7 +35,7 @@ export class StatementRunner {
    * transaction has been lost.
    */
   async attempt(
-    statement: WireStatement,
+    statement: PostgresWireStatement,
     wallMs: number,
   ): Promise<PostgresMessage[] | 'blocked' | 'commit blocked'> {
     const { backend } = this;
@@ -43,7 +43,7 @@ export class StatementRunner {
     const isInTransaction = status === transactionStatus.open;
     const isGuarded = isInTransaction && !statement.isControl;
 
-    const preparations = [clockSql(wallMs, !isInTransaction)];
+    const preparations = [setVirtualClockSql(wallMs, !isInTransaction)];
     if (isGuarded && this.#hasSavepoint) preparations.push(`RELEASE ${savepoint}`);
     if (isGuarded) preparations.push(`SAVEPOINT ${savepoint}`);
     this.#hasSavepoint = isGuarded;
@@ -60,7 +60,7 @@ export class StatementRunner {
   }
 
   /** Runs a blocked statement so that it really waits, while `observe` looks at what it waits for. */
-  async findBlockers(statement: WireStatement, observe: ObserveBlockers): Promise<number[]> {
+  async findBlockers(statement: PostgresWireStatement, observe: FindBlockingBackends): Promise<number[]> {
     const { backend } = this;
     // Outside a transaction the session holds no lock, so it cannot be part of a deadlock and its blockers
     // are not needed.
@@ -77,12 +77,12 @@ export class StatementRunner {
     return blockers;
   }
 
-  async #undo({ names }: WireStatement): Promise<void> {
+  async #undo({ names }: PostgresWireStatement): Promise<void> {
     const { backend } = this;
     if (this.#hasSavepoint) await backend.command(`ROLLBACK TO ${savepoint}`);
     else if (backend.status !== transactionStatus.idle) await backend.command('ROLLBACK');
 
-    const closes = names.map((name) => message(clientMessageTypes.close, `S${name}\0`));
-    if (closes.length > 0) await backend.send([...closes, message(clientMessageTypes.sync)]);
+    const closes = names.map((name) => encodePostgresMessage(clientMessageTypes.close, `S${name}\0`));
+    if (closes.length > 0) await backend.send([...closes, encodePostgresMessage(clientMessageTypes.sync)]);
   }
 }

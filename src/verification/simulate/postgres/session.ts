@@ -1,17 +1,23 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { VirtualEndpoint, VirtualProcess } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
-import type { RunFaultsAndLog } from '../world.ts';
+import type { SimulationRunContext } from '../world.ts';
 import { engineApplicationName } from './address.ts';
-import { confineSql } from './confinement.ts';
+import { sandboxSqlStatement } from './confinement.ts';
 import type { LockstepPostgres } from './lockstep.ts';
 import { FaultPointReporter } from './points.ts';
-import { type ObserveBlockers, StatementRunner } from './runner.ts';
-import { type StartupMessage, sessionSql } from './startup.ts';
-import { StatementReader, type WireStatement } from './statement.ts';
+import { type FindBlockingBackends, StatementRunner } from './runner.ts';
+import { type StartupMessage, sessionSetupSql } from './startup.ts';
+import { type PostgresWireStatement, StatementReader } from './statement.ts';
 import { isTimeoutName, SessionTimeouts, type TimeoutName, timeoutMsOf } from './timeouts.ts';
-import { withRealSql } from './virtual-sql.ts';
-import { encodeFatalError, messageTypeOf, type PostgresMessage, query, transactionStatus } from './wire.ts';
+import { undoSqlVirtualization } from './virtual-sql.ts';
+import {
+  encodeFatalError,
+  encodeQueryMessage,
+  messageTypeOf,
+  type PostgresMessage,
+  transactionStatus,
+} from './wire.ts';
 
 /** The SQLSTATE and message of each error that a real server would raise after waiting in real time. */
 const waitErrors = {
@@ -31,7 +37,7 @@ export class PostgresSession {
   readonly database: string;
   blockedSinceMs: number | undefined;
   readonly #lockstep: LockstepPostgres;
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #endpoint: VirtualEndpoint;
   readonly #client: VirtualProcess;
   readonly #reader: StatementReader;
@@ -39,7 +45,7 @@ export class PostgresSession {
   readonly #timeouts = new SessionTimeouts();
   readonly #settings = new Map<string, string>();
   /** The client's unanswered statements. The first is running, or is paused by a fault in its client. */
-  readonly #statements: WireStatement[] = [];
+  readonly #statements: PostgresWireStatement[] = [];
   #runner: StatementRunner | undefined;
   #isRunning = false;
   #isListening = false;
@@ -52,7 +58,7 @@ export class PostgresSession {
 
   constructor(
     lockstep: LockstepPostgres,
-    world: RunFaultsAndLog,
+    world: SimulationRunContext,
     endpoint: VirtualEndpoint,
     { database, settings }: StartupMessage,
   ) {
@@ -67,7 +73,9 @@ export class PostgresSession {
     this.#points = hasPoints ? new FaultPointReporter(world, endpoint.peer) : undefined;
 
     const isProgram = this.#client.options.machine !== undefined;
-    this.#reader = new StatementReader((sql) => (isProgram ? confineSql(sql, lockstep.isPrivate) : sql));
+    this.#reader = new StatementReader((sql) =>
+      isProgram ? sandboxSqlStatement(sql, lockstep.isPrivate) : sql,
+    );
 
     for (const [name, value] of settings) {
       if (isTimeoutName(name)) this.#timeouts.set({ name, ms: timeoutMsOf(value), isLocal: false });
@@ -98,7 +106,7 @@ export class PostgresSession {
     this.#later(0, () => this.#attempt());
   }
 
-  async findBlockers(observe: ObserveBlockers): Promise<number[]> {
+  async findBlockers(observe: FindBlockingBackends): Promise<number[]> {
     return this.#runner?.findBlockers(this.#statement, observe) ?? [];
   }
 
@@ -110,7 +118,7 @@ export class PostgresSession {
     this.#endpoint.write(Buffer.concat(notifications));
   }
 
-  get #statement(): WireStatement {
+  get #statement(): PostgresWireStatement {
     return must(this.#statements[0], 'a statement');
   }
 
@@ -179,7 +187,7 @@ export class PostgresSession {
     this.#runner = new StatementRunner(backend);
 
     const seed = this.#client.random('postgres').fraction();
-    await backend.command(sessionSql(this.#settings, seed));
+    await backend.command(sessionSetupSql(this.#settings, seed));
     return this.#runner;
   }
 
@@ -227,7 +235,7 @@ export class PostgresSession {
     this.#world.tell({ type: 'note', from: this.#client.name, text: `${text}: ${this.#statement.sql}` });
 
     const { backend } = await this.#connect();
-    const raise = query(`DO $$ BEGIN RAISE '${text}' USING ERRCODE = '${code}'; END $$`);
+    const raise = encodeQueryMessage(`DO $$ BEGIN RAISE '${text}' USING ERRCODE = '${code}'; END $$`);
     const response = await backend.send([raise]);
     return this.#end(response);
   }
@@ -257,7 +265,7 @@ export class PostgresSession {
     const { hiddenResponseType } = this.#statement;
     const hiddenIndex = response.findIndex((each) => messageTypeOf(each) === hiddenResponseType);
     const visible = response.filter((_, index) => index !== hiddenIndex);
-    this.#endpoint.write(Buffer.concat(visible.map(withRealSql)));
+    this.#endpoint.write(Buffer.concat(visible.map(undoSqlVirtualization)));
 
     this.#statements.shift();
     this.#next();

@@ -1,5 +1,5 @@
 import { quoteLiteral } from '../../../storage/database/engines/index.ts';
-import { message, messageStringsOf, serverMessageTypes, transactionStatus } from './wire.ts';
+import { encodePostgresMessage, messageStringsOf, serverMessageTypes, transactionStatus } from './wire.ts';
 
 /** The first packet of a connection. */
 export type StartupPacket = { readonly type: 'tls' | 'gss' | 'cancel' } | StartupMessage;
@@ -49,17 +49,17 @@ export function readStartupPacket(bytes: Buffer): StartupPacket | undefined {
 /** The server's response to a startup packet. It accepts any user without a password. */
 export function startupResponse(parameters: ReadonlyMap<string, string>): Buffer {
   return Buffer.concat([
-    message(serverMessageTypes.authentication, Buffer.alloc(4)),
+    encodePostgresMessage(serverMessageTypes.authentication, Buffer.alloc(4)),
     ...[...parameters].map(([name, value]) =>
-      message(serverMessageTypes.parameterStatus, `${name}\0${value}\0`),
+      encodePostgresMessage(serverMessageTypes.parameterStatus, `${name}\0${value}\0`),
     ),
-    message(serverMessageTypes.backendKey, Buffer.alloc(8)),
-    message(serverMessageTypes.ready, transactionStatus.idle),
+    encodePostgresMessage(serverMessageTypes.backendKey, Buffer.alloc(8)),
+    encodePostgresMessage(serverMessageTypes.ready, transactionStatus.idle),
   ]);
 }
 
 /** Returns the statement that applies the settings, and seeds `random()` with a number from 0 to 1. */
-export function sessionSql(settings: Iterable<readonly [string, string]>, seed: number): string {
+export function sessionSetupSql(settings: Iterable<readonly [string, string]>, seed: number): string {
   const calls = [...settings].map(
     ([name, value]) => `set_config(${quoteLiteral(name)}, ${quoteLiteral(value)}, false)`,
   );

@@ -2,25 +2,25 @@ import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { analyzeSql, type SqlCommand } from './command.ts';
 import {
   clientMessageTypes,
-  MessageReader,
+  encodePostgresMessage,
   mapSqlText,
-  message,
   messageStringsOf,
   messageTypeOf,
   type PostgresMessage,
+  PostgresMessageReader,
   serverMessageTypes,
 } from './wire.ts';
 
 /** A command that a statement runs, and the message with its parameters. */
-export interface CommandExecution {
+export interface SqlCommandExecution {
   readonly command: SqlCommand;
   readonly bind?: PostgresMessage;
 }
 
 /** The messages of a client up to the point where it waits for a response, rewritten for the server. */
-export interface WireStatement {
+export interface PostgresWireStatement {
   readonly messages: readonly PostgresMessage[];
-  readonly executions: readonly CommandExecution[];
+  readonly executions: readonly SqlCommandExecution[];
   readonly sql: string;
   readonly isControl: boolean;
   /** The prepared statements that it creates. */
@@ -36,11 +36,11 @@ export interface WireStatement {
 export class StatementReader {
   hasTerminated = false;
   readonly #confine: (sql: string) => string;
-  readonly #reader = new MessageReader();
+  readonly #reader = new PostgresMessageReader();
   readonly #prepared = new Map<string, SqlCommand>();
   #unnamedParse: PostgresMessage | undefined;
   #messages: PostgresMessage[] = [];
-  #executions: CommandExecution[] = [];
+  #executions: SqlCommandExecution[] = [];
   #names: string[] = [];
   #hiddenResponseType: string | undefined;
 
@@ -49,8 +49,8 @@ export class StatementReader {
   }
 
   /** Throws `SimulationEscapeError` for what the simulation does not support: cursors and COPY FROM STDIN. */
-  read(bytes: Buffer): WireStatement[] {
-    const statements: WireStatement[] = [];
+  read(bytes: Buffer): PostgresWireStatement[] {
+    const statements: PostgresWireStatement[] = [];
     const messages = this.#reader.read(bytes);
 
     for (const each of messages) {
@@ -111,11 +111,11 @@ export class StatementReader {
       );
     }
 
-    this.#messages.push(message(clientMessageTypes.sync));
+    this.#messages.push(encodePostgresMessage(clientMessageTypes.sync));
     this.#hiddenResponseType = serverMessageTypes.ready;
   }
 
-  #take(): WireStatement {
+  #take(): PostgresWireStatement {
     const executions = this.#executions;
     const statement = {
       messages: this.#messages,

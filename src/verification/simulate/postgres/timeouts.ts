@@ -1,6 +1,6 @@
 export type TimeoutName = 'statement_timeout' | 'lock_timeout' | 'idle_in_transaction_session_timeout';
 
-export interface TimeoutChange {
+export interface SessionTimeoutChange {
   readonly name: TimeoutName;
   readonly ms: number;
   /** Whether it comes from `SET LOCAL`, and so lasts until the end of the transaction. */
@@ -23,7 +23,7 @@ export class SessionTimeouts {
   readonly #ofSession = new Map<TimeoutName, number>();
   readonly #ofTransaction = new Map<TimeoutName, number>();
 
-  set({ name, ms, isLocal }: TimeoutChange): void {
+  set({ name, ms, isLocal }: SessionTimeoutChange): void {
     const timeouts = isLocal ? this.#ofTransaction : this.#ofSession;
     timeouts.set(name, ms);
   }

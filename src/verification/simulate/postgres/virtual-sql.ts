@@ -1,7 +1,7 @@
-import { mapSql } from '../../../storage/database/engines/index.ts';
+import { mapSqlSegments } from '../../../storage/database/engines/index.ts';
 import { virtualEpochMs } from '../../virtual-node/index.ts';
 import {
-  dataRow,
+  encodeDataRowMessage,
   messageHeaderLength,
   messageTypeOf,
   type PostgresMessage,
@@ -68,7 +68,7 @@ export const virtualFunctionsSql = [
 ].join(';');
 
 /** Returns the statements that set the clock for the next statement. */
-export function clockSql(wallMs: number, startsTransaction: boolean): string {
+export function setVirtualClockSql(wallMs: number, startsTransaction: boolean): string {
   const settings = startsTransaction ? ['statement_time', 'transaction_time'] : ['statement_time'];
   return settings.map((name) => `SET holdfast.${name} = '${(wallMs / 1_000).toFixed(6)}'`).join(';');
 }
@@ -105,7 +105,7 @@ export function virtualizeSql(sql: string): string {
     return tag + virtualizeSql(text.slice(tag.length, -tag.length)) + tag;
   };
 
-  return mapSql(sql.replaceAll(nowText.real, nowText.virtual), onCode, onQuoted);
+  return mapSqlSegments(sql.replaceAll(nowText.real, nowText.virtual), onCode, onQuoted);
 }
 
 const virtualKeyword = new RegExp(String.raw`${schema}\."(\w+)"(?:\(\))?`, 'g');
@@ -115,7 +115,7 @@ const virtualFunction = new RegExp(String.raw`${schema}\.(?=\w+\(\))`, 'g');
  * Undoes the rewriting in rows from the catalog, such as column defaults, because an ORM compares those
  * definitions with its models.
  */
-export function withRealSql(response: PostgresMessage): PostgresMessage {
+export function undoSqlVirtualization(response: PostgresMessage): PostgresMessage {
   if (messageTypeOf(response) !== serverMessageTypes.dataRow || !response.includes(`${schema}.`))
     return response;
 
@@ -127,5 +127,7 @@ export function withRealSql(response: PostgresMessage): PostgresMessage {
       .replace(virtualFunction, '');
     return Buffer.from(text, 'latin1');
   };
-  return dataRow(readColumnValues(response, messageHeaderLength).map((value) => value && restore(value)));
+  return encodeDataRowMessage(
+    readColumnValues(response, messageHeaderLength).map((value) => value && restore(value)),
+  );
 }

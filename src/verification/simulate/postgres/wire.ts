@@ -34,16 +34,17 @@ export const messageHeaderLength = 5;
 
 export const messageTypeOf = (message: PostgresMessage): string => String.fromCharCode(message[0] ?? 0);
 
-export function message(type: string, content: string | Buffer = ''): PostgresMessage {
+export function encodePostgresMessage(type: string, content: string | Buffer = ''): PostgresMessage {
   const bytes = Buffer.concat([Buffer.from(`${type}\0\0\0\0`), Buffer.from(content)]);
   bytes.writeUInt32BE(bytes.length - 1, 1);
   return bytes;
 }
 
-export const query = (sql: string): PostgresMessage => message(clientMessageTypes.query, `${sql}\0`);
+export const encodeQueryMessage = (sql: string): PostgresMessage =>
+  encodePostgresMessage(clientMessageTypes.query, `${sql}\0`);
 
 export const encodeFatalError = (code: string, text: string): PostgresMessage =>
-  message(serverMessageTypes.error, `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);
+  encodePostgresMessage(serverMessageTypes.error, `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);
 
 /** Splits a message's content into its NUL-terminated strings. */
 export const messageStringsOf = (bytes: PostgresMessage, offset = messageHeaderLength): string[] =>
@@ -52,7 +53,7 @@ export const messageStringsOf = (bytes: PostgresMessage, offset = messageHeaderL
 const errorFields = { code: 'C', routine: 'R', text: 'M' } as const;
 
 /** A field of the first ErrorResponse. */
-export function errorField(
+export function postgresErrorField(
   messages: readonly PostgresMessage[],
   name: keyof typeof errorFields,
 ): string | undefined {
@@ -81,7 +82,7 @@ export function mapSqlText(given: PostgresMessage, change: (sql: string) => stri
   if (changed === sql) return given;
 
   const parts = [given.subarray(messageHeaderLength, start), Buffer.from(changed), given.subarray(end)];
-  return message(type, Buffer.concat(parts));
+  return encodePostgresMessage(type, Buffer.concat(parts));
 }
 
 /** Reads a count and that many values, as in a DataRow or a Bind. */
@@ -100,7 +101,7 @@ export function bindParametersOf(bind: PostgresMessage): (Buffer | null)[] {
   return readColumnValues(bind, formatsStart + 2 + 2 * bind.readUInt16BE(formatsStart));
 }
 
-export function dataRow(values: readonly (Buffer | null)[]): PostgresMessage {
+export function encodeDataRowMessage(values: readonly (Buffer | null)[]): PostgresMessage {
   const count = Buffer.alloc(2);
   count.writeUInt16BE(values.length);
 
@@ -109,11 +110,11 @@ export function dataRow(values: readonly (Buffer | null)[]): PostgresMessage {
     length.writeInt32BE(value?.length ?? -1);
     return value === null ? [length] : [length, value];
   });
-  return message(serverMessageTypes.dataRow, Buffer.concat([count, ...parts]));
+  return encodePostgresMessage(serverMessageTypes.dataRow, Buffer.concat([count, ...parts]));
 }
 
 /** Cuts a stream of bytes into messages. */
-export class MessageReader {
+export class PostgresMessageReader {
   #rest: Buffer = Buffer.alloc(0);
 
   read(bytes: Buffer): PostgresMessage[] {

@@ -2,13 +2,15 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { SimulationPlan } from '../programs.ts';
 
 /** A file that describes the requests to send to a program: a recording or an OpenAPI document. */
-export interface CallFile {
+export interface RequestSourceFile {
   readonly kind: 'openapi' | 'requests';
   readonly file: string;
   readonly service: string;
 }
 
-export async function readCallFiles(files: readonly CallFile[]): Promise<SimulationPlan['calls']> {
+export async function readRequestSourceFiles(
+  files: readonly RequestSourceFile[],
+): Promise<SimulationPlan['calls']> {
   const [first] = files;
   if (first === undefined) return undefined;
 

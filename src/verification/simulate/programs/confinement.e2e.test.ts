@@ -3,8 +3,8 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { confineSql } from '../postgres/confinement.ts';
-import { programRespondingWith, simulateResponses, temporaryProject } from './testing/project.ts';
+import { sandboxSqlStatement } from '../postgres/confinement.ts';
+import { httpServerSourceFromBody, simulateResponses, temporaryProject } from './testing/project.ts';
 
 /** A project whose `.env` names decoys in place of a team's real servers. */
 async function withDecoys(files) {
@@ -39,7 +39,7 @@ const files = {
       await pool.query('CREATE TABLE IF NOT EXISTS t (n int); INSERT INTO t VALUES (1)');
       await pool.end();
     } })();`,
-  'main.js': programRespondingWith(`
+  'main.js': httpServerSourceFromBody(`
     const talk = async (port, text) => {
       const socket = require('net').connect(port, '127.0.0.1', () => socket.write(text));
       return String(await require('events').once(socket, 'data')).slice(0, 5);
@@ -99,12 +99,14 @@ it.each(['sh native.sh', 'node parent.js'])(
 );
 
 it('keeps SQL within its database', () => {
-  expect(confineSql('DROP DATABASE IF EXISTS "real";', false)).not.toContain('real');
+  expect(sandboxSqlStatement('DROP DATABASE IF EXISTS "real";', false)).not.toContain('real');
   for (const sql of ['ALTER DATABASE real RENAME TO a', 'DO $$ BEGIN DROP ROLE a; END $$']) {
-    expect(() => confineSql(sql, false)).toThrow('changes the whole server');
-    expect(confineSql(sql, true)).toBe(sql);
+    expect(() => sandboxSqlStatement(sql, false)).toThrow('changes the whole server');
+    expect(sandboxSqlStatement(sql, true)).toBe(sql);
   }
-  expect(() => confineSql("SELECT dblink_exec('a', 'b')", true)).toThrow('reaches outside PostgreSQL');
+  expect(() => sandboxSqlStatement("SELECT dblink_exec('a', 'b')", true)).toThrow(
+    'reaches outside PostgreSQL',
+  );
   for (const sql of ['ALTER TABLE users DROP role', "SELECT 'drop database a'"])
-    expect(confineSql(sql, false)).toBe(sql);
+    expect(sandboxSqlStatement(sql, false)).toBe(sql);
 });

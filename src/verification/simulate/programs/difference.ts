@@ -1,4 +1,4 @@
-import type { RunFaultsAndLog, RunLogEvent } from '../world.ts';
+import type { RunLogEvent, SimulationRunContext } from '../world.ts';
 
 /** Characters that are shown on each side of the difference. */
 const contextLength = 50;
@@ -9,12 +9,13 @@ function describe(event: RunLogEvent | undefined, redact: (text: string) => stri
   return redact(`${from} ${text} ${detail} at ${atMs.toFixed(3)} ms`).replaceAll(/\s+/g, ' ');
 }
 
-const eventsOf = ({ story }: RunFaultsAndLog): RunLogEvent[] => story.filter(({ type }) => type !== 'note');
+const eventsOf = ({ story }: SimulationRunContext): RunLogEvent[] =>
+  story.filter(({ type }) => type !== 'note');
 
 /** Describes the first difference between two runs of one seed. Returns undefined if they are the same. */
-export function firstDifference(
-  one: RunFaultsAndLog,
-  other: RunFaultsAndLog,
+export function describeFirstRunDifference(
+  one: SimulationRunContext,
+  other: SimulationRunContext,
   redact = (text: string): string => text,
 ): string | undefined {
   if (one.traceHash === other.traceHash) return undefined;

@@ -4,14 +4,14 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
 import { harDocumentOf, harEntry } from './testing/har.ts';
-import { programRespondingWith, simulateResponses, temporaryProject } from './testing/project.ts';
+import { httpServerSourceFromBody, simulateResponses, temporaryProject } from './testing/project.ts';
 
 it('gives each instance behind the address its own packages, globals and handlers', async () => {
   const folder = temporaryProject({
     'node_modules/counter/index.js': 'let count = 0; module.exports = () => ++count;',
     'lib/aliased.custom': "module.exports = require('../esm.mjs');",
     'esm.mjs': 'export let count = 0; export const add = () => ++count;',
-    'main.js': programRespondingWith(`
+    'main.js': httpServerSourceFromBody(`
       global.visits = (global.visits ?? 0) + 1;
       Reflect.visits = (Reflect.visits ?? 0) + 1;
       require('fs').visits = (require('fs').visits ?? 0) + 1;
@@ -31,7 +31,7 @@ it('sends what a program writes to a scratch folder, which each seed finds empty
   const folder = temporaryProject({
     'data/kept': 'real',
     'data/removed': 'real',
-    'main.js': programRespondingWith(`
+    'main.js': httpServerSourceFromBody(`
       const fs = require('fs');
       fs.appendFileSync('data/kept', ' and more');
       await fs.promises.unlink(__dirname + '/data/removed');
@@ -62,7 +62,7 @@ it('virtualizes time and UUIDs in the defaults and triggers of a dump, and notif
       CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS $$
         BEGIN PERFORM pg_notify('news', extract(year FROM now() + '1 day')::text); RETURN NEW; END $$;
       CREATE TRIGGER tell AFTER INSERT ON t EXECUTE FUNCTION tell();`.replaceAll(/^ +/gm, ''),
-    'main.js': programRespondingWith(`
+    'main.js': httpServerSourceFromBody(`
       const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL });
       const first = async (sql) => (await pool.query(sql)).rows[0];
       const listener = await pool.connect();
@@ -90,7 +90,7 @@ it("simulates a config's command that starts Node, which others find in the regi
   const folder = temporaryProject({
     'package.json': { scripts: { start: 'GREETING=hi node -r ./first.js main loud' } },
     'first.js': "global.name = 'Ada';",
-    'main.js': programRespondingWith('return [process.env.GREETING, name, process.argv[2]];'),
+    'main.js': httpServerSourceFromBody('return [process.env.GREETING, name, process.argv[2]];'),
     'holdfast.config.mts':
       "export default { gateway: false, services: { legacy: { command: 'npm start' } } };",
   });
@@ -108,7 +108,7 @@ it('warns of a run that does not repeat, with the first difference', async () =>
   let runs = 0;
   const { warnings } = await simulate({
     programs: {
-      app: { main: 'main.js', cwd: temporaryProject({ 'main.js': programRespondingWith('return 1;') }) },
+      app: { main: 'main.js', cwd: temporaryProject({ 'main.js': httpServerSourceFromBody('return 1;') }) },
     },
     postgres,
     seeds: 1,
@@ -123,7 +123,7 @@ it('warns of a run that does not repeat, with the first difference', async () =>
 
 it('only warns when a call from OpenAPI needs an outside API', async () => {
   const cwd = temporaryProject({
-    'main.js': programRespondingWith("return fetch('https://pay.invalid').catch(() => 'refused');"),
+    'main.js': httpServerSourceFromBody("return fetch('https://pay.invalid').catch(() => 'refused');"),
     'api.json': { openapi: '3.1.0', paths: { '/': { get: {} } } },
   });
   const programs = { app: { main: 'main.js', openapi: 'api.json', cwd } };
@@ -134,7 +134,7 @@ it('only warns when a call from OpenAPI needs an outside API', async () => {
 it('lists folders, and reports a network and an idle event loop, as libraries expect', async () => {
   const folder = temporaryProject({
     'routes/a.js': '',
-    'main.js': programRespondingWith(`
+    'main.js': httpServerSourceFromBody(`
       const fs = require('fs');
       const delays = require('perf_hooks').monitorEventLoopDelay();
       delays.reset();
@@ -169,7 +169,7 @@ it('applies the up sections of an SQL file, and a function with semicolons in it
       '-- migrate:down',
       'DROP FUNCTION f;',
     ].join('\r\n'),
-    'main.js': programRespondingWith(`
+    'main.js': httpServerSourceFromBody(`
       const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL });
       return (await pool.query('SELECT f()')).rows;`),
   });
@@ -204,7 +204,7 @@ it('finds a race in a recorded program that checks the origin, and refuses with 
 it('runs none of a program after the simulation has ended', async () => {
   const folder = temporaryProject({
     'main.js':
-      programRespondingWith(`const spin = () => setImmediate(spin, (Math.spins = (Math.spins ?? 0) + 1));
+      httpServerSourceFromBody(`const spin = () => setImmediate(spin, (Math.spins = (Math.spins ?? 0) + 1));
       require('net').connect(25, 'mail.invalid').on('close', spin);
       return 1;`),
   });

@@ -4,7 +4,7 @@ import { replyFromFetchResponse } from '../calls/http.ts';
 import { isRecord } from '../calls/values.ts';
 
 /** An HTTP request as data. */
-export interface RequestParts {
+export interface HttpRequestData {
   readonly method: string;
   readonly path: string;
   readonly query: Readonly<Record<string, unknown>>;
@@ -28,7 +28,7 @@ export const reusableHeadersOf = (headers: Iterable<[string, string]>): Record<s
   Object.fromEntries([...headers].filter(([name]) => carriedHeader.test(name)));
 
 /** Sends the request to `origin` and nowhere else, so a redirect is not followed. */
-export async function sendRequest(origin: string, parts: RequestParts): Promise<CallReply> {
+export async function sendRequest(origin: string, parts: HttpRequestData): Promise<CallReply> {
   const url = new URL(origin);
   url.pathname = parts.path;
   url.search = new URLSearchParams(pairsOf(parts.query)).toString();

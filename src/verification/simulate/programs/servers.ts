@@ -3,10 +3,10 @@ import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import type { LockstepPostgres } from '../postgres/lockstep.ts';
 import type { SimulationPlan, StartedServer } from '../programs.ts';
 import { SimulatedRedis } from '../redis/server.ts';
-import { RedisStore } from '../redis/store.ts';
+import { SnapshottableRedisStore } from '../redis/store.ts';
 import type { ReceivedMail } from '../smtp/mail.ts';
 import { SmtpSession } from '../smtp/session.ts';
-import type { RunFaultsAndLog } from '../world.ts';
+import type { SimulationRunContext } from '../world.ts';
 import { interceptConnections } from './switchboard.ts';
 
 const getPostgres =
@@ -15,9 +15,9 @@ const getPostgres =
 const getRedis = 'install Redis 7 or newer (`sudo apt-get install redis-server` or `brew install redis`)';
 
 /** The simulated servers' state in one run. */
-export interface ServerState {
+export interface SimulatedServersState {
   readonly mails: readonly ReceivedMail[];
-  readonly redis: RedisStore;
+  readonly redis: SnapshottableRedisStore;
   /** The database of each program, by its name. */
   readonly databases: ReadonlyMap<string, string>;
 }
@@ -56,7 +56,7 @@ export class SimulatedServers {
   }
 
   /** Resets the servers, and lets the processes of `world` reach them. */
-  async serve(world: RunFaultsAndLog): Promise<ServerState> {
+  async serve(world: SimulationRunContext): Promise<SimulatedServersState> {
     const { programs } = this.#plan;
     const postgres = this.#postgres;
     const redis = new SimulatedRedis(world, () => this.#redisSocket());
@@ -87,7 +87,7 @@ export class SimulatedServers {
     for (const { service, standalone } of programs) {
       if (postgres !== undefined && standalone !== undefined) databases.set(service, standalone.database);
     }
-    return { mails, redis: new RedisStore(redis), databases };
+    return { mails, redis: new SnapshottableRedisStore(redis), databases };
   }
 
   /** Closes the connections of a run that has ended. */

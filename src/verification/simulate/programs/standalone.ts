@@ -9,7 +9,7 @@ import { type Address, SimulationEscapeError, type VirtualProcess } from '../../
 import type { SimulatedDiscovery } from '../directory.ts';
 import { applicationCallSite } from '../points.ts';
 import type { SimulatedProgram } from '../programs.ts';
-import type { RunFaultsAndLog } from '../world.ts';
+import type { SimulationRunContext } from '../world.ts';
 import { limits } from './limits.ts';
 
 /** Describes an ordinary Node program, which is simulated without using Holdfast itself. */
@@ -24,8 +24,8 @@ export interface StandaloneProgram {
 }
 
 /** Starts the instances of one program behind one address. Resolves when all are ready. */
-export async function startStandalone(
-  world: RunFaultsAndLog,
+export async function startStandaloneProgram(
+  world: SimulationRunContext,
   programs: readonly SimulatedProgram[],
   directory: SimulatedDiscovery,
 ): Promise<void> {
@@ -47,7 +47,7 @@ export async function startStandalone(
 
 /** Runs one instance, and starts it again whenever it ends. */
 class StandaloneInstance {
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #program: SimulatedProgram;
   readonly #directory: SimulatedDiscovery;
   #ports: number[] = [];
@@ -56,7 +56,7 @@ class StandaloneInstance {
   #hasBeenReady = false;
   #hasListened = false;
 
-  constructor(world: RunFaultsAndLog, program: SimulatedProgram, directory: SimulatedDiscovery) {
+  constructor(world: SimulationRunContext, program: SimulatedProgram, directory: SimulatedDiscovery) {
     this.#world = world;
     this.#program = program;
     this.#directory = directory;

@@ -8,7 +8,7 @@ import {
 import { readStartupPacket } from '../postgres/startup.ts';
 import { looksLikeRedis } from '../redis/wire.ts';
 import { infrastructureProcesses } from '../traffic.ts';
-import type { RunFaultsAndLog } from '../world.ts';
+import type { SimulationRunContext } from '../world.ts';
 import { limits } from './limits.ts';
 
 type Protocol = 'postgres' | 'redis' | 'smtp';
@@ -31,7 +31,7 @@ const usualPorts: Readonly<Record<number, Protocol>> = {
  * client's first bytes identify the protocol.
  */
 export function interceptConnections(
-  world: RunFaultsAndLog,
+  world: SimulationRunContext,
   servers: Readonly<Record<Protocol, ConnectionHandler>>,
 ): void {
   const process = world.universe.spawn({ name: infrastructureProcesses['data servers'], env: {} });

@@ -11,10 +11,10 @@ const refused = new RegExp(
 const keyless = /^(HELLO|INFO|CLIENT|CONFIG|COMMAND|SELECT|PING|ECHO|SCRIPT|WATCH|S?P?(UN)?SUBSCRIBE)$/;
 
 /** The scripts that the clients of one run have loaded, by their SHA-1. */
-export type LoadedScripts = Map<string, string>;
+export type LoadedLuaScripts = Map<string, string>;
 
 /** Returns the command to send to the real server, or a reply if the simulation answers it without one. */
-export function interpretCommand(command: RedisCommand, scripts: LoadedScripts): RedisCommand | string {
+export function interpretCommand(command: RedisCommand, scripts: LoadedLuaScripts): RedisCommand | string {
   const [name = '', first = '', ...rest] = command;
   const forbidden = refused.exec(command.slice(0, 5).join(' '))?.[0];
   if (forbidden !== undefined)
@@ -45,7 +45,7 @@ function scriptSourceOf([name = '', first = '', second]: RedisCommand): string |
 }
 
 /** Returns how long the command may block, or undefined if it never does. */
-export function blockingMs(command: RedisCommand): number | undefined {
+export function commandBlockTimeoutMs(command: RedisCommand): number | undefined {
   const [name = ''] = command;
   const orForever = (ms: number): number => ms || Number.POSITIVE_INFINITY;
 
@@ -73,7 +73,7 @@ export function firstKeyOf(command: RedisCommand): string | undefined {
 }
 
 /** The leading word of a key, such as `lock` for `lock:17`. Reports treat each such group as one table. */
-export const keyGroupOf = (key: string): string => /^[a-z_]+(?![a-z\d])/i.exec(key)?.[0] ?? 'keys';
+export const redisKeyPrefixOf = (key: string): string => /^[a-z_]+(?![a-z\d])/i.exec(key)?.[0] ?? 'keys';
 
 /** The command as text for a report, without the source of a script. */
 export function describeCommand(command: RedisCommand): string {

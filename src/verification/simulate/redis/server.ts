@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
-import type { RunFaultsAndLog } from '../world.ts';
-import type { LoadedScripts } from './commands.ts';
+import type { SimulationRunContext } from '../world.ts';
+import type { LoadedLuaScripts } from './commands.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisSession } from './session.ts';
 import { expireKeysScript } from './virtual-time.ts';
@@ -9,8 +9,8 @@ import { expireKeysScript } from './virtual-time.ts';
 /** A real Redis inside one run. One command runs at a time, while virtual time stands still. */
 export class SimulatedRedis {
   readonly sessions = new Set<RedisSession>();
-  readonly scripts: LoadedScripts = new Map();
-  readonly #world: RunFaultsAndLog;
+  readonly scripts: LoadedLuaScripts = new Map();
+  readonly #world: SimulationRunContext;
   readonly #socketPath: () => Promise<string>;
   /** The simulation's own connection, once a client has connected. */
   #admin: RedisConnection | undefined;
@@ -18,7 +18,7 @@ export class SimulatedRedis {
   #nextDeadlineMs = Number.POSITIVE_INFINITY;
 
   /** `socketPath` starts the server if it is not running yet. */
-  constructor(world: RunFaultsAndLog, socketPath: () => Promise<string>) {
+  constructor(world: SimulationRunContext, socketPath: () => Promise<string>) {
     this.#world = world;
     this.#socketPath = socketPath;
   }

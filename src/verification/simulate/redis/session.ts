@@ -1,9 +1,15 @@
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
-import type { RunFaultsAndLog } from '../world.ts';
-import { blockingMs, describeCommand, firstKeyOf, interpretCommand, keyGroupOf } from './commands.ts';
+import type { SimulationRunContext } from '../world.ts';
+import {
+  commandBlockTimeoutMs,
+  describeCommand,
+  firstKeyOf,
+  interpretCommand,
+  redisKeyPrefixOf,
+} from './commands.ts';
 import type { RedisConnection } from './connection.ts';
 import type { SimulatedRedis } from './server.ts';
-import { atVirtualTime } from './virtual-time.ts';
+import { rewriteCommandForVirtualTime } from './virtual-time.ts';
 import { type RedisCommand, RedisFrameReader } from './wire.ts';
 
 const listOfOne = '*1\r\n';
@@ -15,7 +21,7 @@ const nullReply = /^([*$]-1|_)\r\n$/;
  */
 export class RedisSession {
   readonly #redis: SimulatedRedis;
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #endpoint: VirtualEndpoint;
   /** The client's unanswered commands. The first is running or parked. */
   readonly #commands: string[][] = [];
@@ -26,7 +32,7 @@ export class RedisSession {
   #hasSubscribed = false;
   #isClosed = false;
 
-  constructor(redis: SimulatedRedis, world: RunFaultsAndLog, endpoint: VirtualEndpoint) {
+  constructor(redis: SimulatedRedis, world: SimulationRunContext, endpoint: VirtualEndpoint) {
     this.#redis = redis;
     this.#world = world;
     this.#endpoint = endpoint;
@@ -107,11 +113,11 @@ export class RedisSession {
   async #run(connection: RedisConnection, given: string[]): Promise<string | undefined> {
     const interpreted = interpretCommand(given, this.#redis.scripts);
     if (typeof interpreted === 'string') return interpreted;
-    const command = atVirtualTime(interpreted, this.#redis.wallMs);
+    const command = rewriteCommandForVirtualTime(interpreted, this.#redis.wallMs);
 
     const isQueued = this.#queued !== undefined || command[0] === 'MULTI';
 
-    const timeoutMs = isQueued ? undefined : blockingMs(command);
+    const timeoutMs = isQueued ? undefined : commandBlockTimeoutMs(command);
     if (timeoutMs !== undefined) return this.#runBlocking(connection, given, timeoutMs);
 
     this.#hasSubscribed ||= /SUBSCRIBE$/.test(command[0] ?? '');
@@ -163,11 +169,14 @@ export class RedisSession {
     peer.site = undefined;
 
     // Polls get no faults, because an idle queue worker sends these commands constantly.
-    const isPoll = !hasChanged && (first[0]?.startsWith('EVAL') || blockingMs(first) !== undefined);
+    const isPoll =
+      !hasChanged && (first[0]?.startsWith('EVAL') || commandBlockTimeoutMs(first) !== undefined);
     const isStalledCheck = firstKeyOf(first)?.endsWith(':stalled');
     if (isPoll || isStalledCheck) return undefined;
 
-    const tables = [...new Set(executed.map((each) => `redis.${keyGroupOf(firstKeyOf(each) ?? '')}`))];
+    const tables = [
+      ...new Set(executed.map((each) => `redis.${redisKeyPrefixOf(firstKeyOf(each) ?? '')}`)),
+    ];
     const detail = executed.map(describeCommand).join('\n');
     const kind = hasChanged ? 'commit' : 'read';
     return this.#world.reach(peer.process, { kind, phase: 'after', tables, detail, site });

@@ -1,5 +1,10 @@
-import type { BackgroundWork, RowsByTable, TableRow, TableStore } from '../tables/store.ts';
-import { keyGroupOf } from './commands.ts';
+import type {
+  BackgroundWorkInspector,
+  RowsByTable,
+  SnapshottableStore,
+  TableRow,
+} from '../tables/store.ts';
+import { redisKeyPrefixOf } from './commands.ts';
 import type { SimulatedRedis } from './server.ts';
 import { luaForEachKey } from './virtual-time.ts';
 import type { RedisValue } from './wire.ts';
@@ -38,7 +43,7 @@ const delayScale = 4_096;
 const soonMs = 30_000;
 
 /** Presents Redis to the explorer: its keys as tables, and BullMQ's queues as background work. */
-export class RedisStore implements TableStore, BackgroundWork {
+export class SnapshottableRedisStore implements SnapshottableStore, BackgroundWorkInspector {
   /** BullMQ takes up to a minute to notice a job whose worker has died. */
   readonly recoversSlowly = true;
   readonly #redis: SimulatedRedis;
@@ -57,7 +62,7 @@ export class RedisStore implements TableStore, BackgroundWork {
       .map(([key]) => key.replace(/meta$/, ''));
     const own = keys.filter(([key]) => !['bull:', ...queues].some((prefix) => key.startsWith(prefix)));
 
-    const groups = Map.groupBy(own, ([key]) => `redis.${keyGroupOf(key)}`);
+    const groups = Map.groupBy(own, ([key]) => `redis.${redisKeyPrefixOf(key)}`);
     const tables = [...groups].map(([name, group]) => [name, group.flatMap((each) => rowsOf(...each))]);
     return Object.fromEntries(tables);
   }

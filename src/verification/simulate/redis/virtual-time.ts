@@ -69,14 +69,17 @@ const translated =
   /^(P?SETEX|SET|GETEX|P?EXPIRE(AT|TIME)?|P?TTL|TIME|XADD|S?SCAN|KEYS|S(MEMBERS|UNION|INTER|DIFF))$/;
 
 /** Returns the command that has the effect of the given one at a virtual time. */
-export function atVirtualTime(command: RedisCommand, wallMs: number): RedisCommand {
+export function rewriteCommandForVirtualTime(command: RedisCommand, wallMs: number): RedisCommand {
   const [name = '', script = '', ...rest] = command;
   if (name === 'EVAL' || name === 'EVAL_RO') {
     return [name, script.replace(/^(#!.*\n)?/, (flags) => flags + prelude), ...rest, String(wallMs)];
   }
 
   if (!translated.test(name)) return command;
-  return atVirtualTime(['EVAL', 'return redis.pcall(unpack(ARGV))', '0', ...command], wallMs);
+  return rewriteCommandForVirtualTime(
+    ['EVAL', 'return redis.pcall(unpack(ARGV))', '0', ...command],
+    wallMs,
+  );
 }
 
 /** Returns Lua that runs `body` for each `key` of each database `db`. */

@@ -7,11 +7,11 @@ import {
   type FindingEvidence,
   findingId,
   isWarning,
-  type RawExploration,
-  type ResultLine,
+  type ReportDiffLine,
   remediesByCheck,
+  type UnclassifiedExplorationResult,
 } from './finding.ts';
-import { findingPage, writePage } from './page.ts';
+import { renderFindingHtml, writeHtmlReport } from './page.ts';
 
 const logLinesMax = 3;
 const causeLengthMax = 400;
@@ -40,8 +40,8 @@ export function findingSeverityOf(
 }
 
 /** Classifies each piece of evidence as a finding, and writes a report page for each. */
-export function publishExploration(
-  { evidence, ...explored }: RawExploration,
+export function writeExplorationReports(
+  { evidence, ...explored }: UnclassifiedExplorationResult,
   publishing: Publishing,
 ): Exploration {
   const { only, accept, folder, redact = String } = publishing;
@@ -68,7 +68,7 @@ export function publishExploration(
         remedy: remedyFor(each),
         replay: publishing.replay(each.id),
       };
-      return { ...finding, page: writePage(folder, each.id, findingPage(finding, story)).page };
+      return { ...finding, page: writeHtmlReport(folder, each.id, renderFindingHtml(finding, story)).page };
     });
 
   const expected = only === undefined ? Object.keys(accept) : [only];
@@ -78,7 +78,7 @@ export function publishExploration(
 }
 
 function remedyFor({ check, found, allowed }: FindingEvidence): string {
-  const growthOf = (lines: readonly ResultLine[], table: string): number =>
+  const growthOf = (lines: readonly ReportDiffLine[], table: string): number =>
     lines.filter(({ text }) => text.startsWith(`+ ${table} `)).length -
     lines.filter(({ text }) => text.startsWith(`- ${table} `)).length;
   const tables = found.flatMap(({ text }) => /^\+ (\S+)/.exec(text)?.[1] ?? []);
@@ -94,7 +94,9 @@ function remedyFor({ check, found, allowed }: FindingEvidence): string {
     : remedy;
 }
 
-function nothingReached({ isComplete }: Pick<RawExploration, 'isComplete'>): FindingEvidence {
+function nothingReached({
+  isComplete,
+}: Pick<UnclassifiedExplorationResult, 'isComplete'>): FindingEvidence {
   const why = isComplete ? 'no call succeeded' : 'its budget ended before any call succeeded';
   const title = `The exploration tested nothing, because ${why}`;
   const empty = { history: [], calls: [], found: [], allowed: [], story: [] };
@@ -110,7 +112,7 @@ export function describeFinding(finding: Finding): string {
     lines.length === 0
       ? []
       : [`  ${heading}:`, ...lines.map((line) => `    ${line.replace(/\p{Cc}+/gu, ' ')}`)];
-  const marked = (lines: readonly ResultLine[]): string[] =>
+  const marked = (lines: readonly ReportDiffLine[]): string[] =>
     lines.map(({ text, differs }) => `${differs ? '!' : ' '} ${text}`);
 
   return [

@@ -4,7 +4,7 @@ import type { ScenarioRunResult } from '../seeds/play.ts';
 import type { RunLogEvent } from '../world.ts';
 import { shortenIds } from './describe.ts';
 import type { Exploration } from './finding.ts';
-import { seedPage, writePage } from './page.ts';
+import { renderSeedFailureHtml, writeHtmlReport } from './page.ts';
 
 /**
  * Thrown when exploration has found a bug, or a seed has made the workload or the invariant fail. The message
@@ -58,7 +58,11 @@ export function reportFailure(
   const title = `Seed ${seed} fails${where}${faults.length === 0 ? ' without any fault' : ''}`;
   const reason = redact(describeError(failure?.error));
 
-  const { page, problem } = writePage(folder, `seed-${seed}`, seedPage(title, reason, advice, story));
+  const { page, problem } = writeHtmlReport(
+    folder,
+    `seed-${seed}`,
+    renderSeedFailureHtml(title, reason, advice, story),
+  );
   const pageLine = page
     ? `The whole run is in ${page}`
     : `The page of the whole run could not be written: ${problem}`;

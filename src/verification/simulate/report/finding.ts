@@ -58,7 +58,7 @@ export const findingId = (check: CheckName, subject: string): string =>
   `${check}:${subject.replace(/[^\w./]+/g, '-').replace(/^-|[-.]+$/g, '')}`;
 
 /** One line of a result in a report: a changed row, a request to an external API, or a response. */
-export interface ResultLine {
+export interface ReportDiffLine {
   readonly text: string;
   /** Whether this line is missing from the result that it is compared with. */
   readonly differs: boolean;
@@ -74,8 +74,8 @@ export interface FindingEvidence {
   readonly history: readonly string[];
   /** The calls that show the problem in that state. */
   readonly calls: readonly string[];
-  readonly found: readonly ResultLine[];
-  readonly allowed: readonly { readonly label: string; readonly lines: readonly ResultLine[] }[];
+  readonly found: readonly ReportDiffLine[];
+  readonly allowed: readonly { readonly label: string; readonly lines: readonly ReportDiffLine[] }[];
   readonly story: readonly RunLogEvent[];
 }
 
@@ -123,6 +123,6 @@ export interface Exploration {
   readonly notes: readonly string[];
 }
 
-export type RawExploration = Omit<Exploration, 'findings'> & {
+export type UnclassifiedExplorationResult = Omit<Exploration, 'findings'> & {
   readonly evidence: readonly FindingEvidence[];
 };

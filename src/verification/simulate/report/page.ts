@@ -4,7 +4,7 @@ import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { RunLogEvent } from '../world.ts';
 import { shortenIds } from './describe.ts';
-import type { Finding, ResultLine } from './finding.ts';
+import type { Finding, ReportDiffLine } from './finding.ts';
 import { reportStylesheet } from './style.ts';
 
 const fileNameLengthMax = 150;
@@ -15,7 +15,11 @@ export const escapeMarkup = (text: string): string =>
 
 const withCode = (text: string): string => escapeMarkup(text).replace(/`([^`]+)`/g, '<code>$1</code>');
 
-export function writePage(folder: string, name: string, html: string): { page?: string; problem?: string } {
+export function writeHtmlReport(
+  folder: string,
+  name: string,
+  html: string,
+): { page?: string; problem?: string } {
   const page = join(folder, `${name.replace(/[^\w.]+/g, '-').slice(0, fileNameLengthMax)}.html`);
   try {
     mkdirSync(folder, { recursive: true });
@@ -26,7 +30,7 @@ export function writePage(folder: string, name: string, html: string): { page?: 
   }
 }
 
-export function seedPage(
+export function renderSeedFailureHtml(
   title: string,
   reason: string,
   advice: string,
@@ -41,7 +45,7 @@ export function seedPage(
   return pageOf(title, header, story);
 }
 
-export function findingPage(finding: Finding, story: readonly RunLogEvent[]): string {
+export function renderFindingHtml(finding: Finding, story: readonly RunLogEvent[]): string {
   const { id, severity, title, history, calls, found, allowed, remedy, replay } = finding;
   const steps = [
     ...history.map((step) => `<li><code>${escapeMarkup(step)}</code></li>`),
@@ -65,7 +69,7 @@ export function findingPage(finding: Finding, story: readonly RunLogEvent[]): st
   return pageOf(id, header.filter(Boolean).join('\n'), story);
 }
 
-function resultOf(heading: string, lines: readonly ResultLine[]): string {
+function resultOf(heading: string, lines: readonly ReportDiffLine[]): string {
   const rows = lines.map(({ text, differs }) =>
     differs ? `<mark>${escapeMarkup(text)}</mark>` : escapeMarkup(text),
   );

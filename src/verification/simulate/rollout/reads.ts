@@ -11,7 +11,7 @@ type Values = Map<string, unknown>;
  * Checks that both releases return the same response for the same data. A field that only one release returns
  * is not compared, nor is one that differs between two reads from the same release.
  */
-export class ReleaseReadCheck {
+export class CrossReleaseReadCheck {
   readonly #run: SimulationRun;
   readonly #isAccepted: (operation: string) => boolean;
   readonly #reads = new Set<SimulatedCall>();

@@ -3,7 +3,7 @@ import { ignore, type Prng } from '../../../foundation/std/index.ts';
 import type { SimulationRun } from '../run.ts';
 import type { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
-import type { ReleaseReadCheck } from './reads.ts';
+import type { CrossReleaseReadCheck } from './reads.ts';
 import type { ScheduledReplacement } from './schedule.ts';
 
 /** Marks the calls that the rollout makes itself, which must not wait for a replacement. */
@@ -13,10 +13,10 @@ const isOwnCall = new AsyncLocalStorage<true>();
  * Spreads replacements over one execution of a workload. A workload takes milliseconds and a replacement
  * takes longer, so a call waits for the replacements that are scheduled before it.
  */
-export class Rollout {
+export class SimulatedRollout {
   readonly #run: SimulationRun;
   readonly #fleet: RolloutFleet;
-  readonly #reads: ReleaseReadCheck | undefined;
+  readonly #reads: CrossReleaseReadCheck | undefined;
   readonly #random: Prng;
   readonly #pending: ScheduledReplacement[];
   /** Resolves when the last queued replacement has ended. */
@@ -29,7 +29,7 @@ export class Rollout {
     run: SimulationRun,
     fleet: RolloutFleet,
     schedule: readonly ScheduledReplacement[],
-    reads: ReleaseReadCheck | undefined,
+    reads: CrossReleaseReadCheck | undefined,
   ) {
     this.#run = run;
     this.#fleet = fleet;

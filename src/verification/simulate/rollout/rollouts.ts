@@ -5,9 +5,9 @@ import type { Scenario } from '../scenario.ts';
 import { runScenarioOnce, type ScenarioRunOptions, type ScenarioRunResult } from '../seeds/play.ts';
 import { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
-import { ReleaseReadCheck } from './reads.ts';
-import { Rollout } from './rollout.ts';
-import { drawRolloutSchedule } from './schedule.ts';
+import { CrossReleaseReadCheck } from './reads.ts';
+import { SimulatedRollout } from './rollout.ts';
+import { randomRolloutSchedule } from './schedule.ts';
 import { resumeStrandedWork } from './stranded.ts';
 
 /** What happened in the rollout of one seed. */
@@ -46,7 +46,7 @@ export class RolloutRunner {
 
   /** Counts the workload's calls in a run without faults. Rejects with `OldReleaseFailsError`. */
   async calibrate(run: SimulationRun, options: ScenarioRunOptions): Promise<void> {
-    const rollout = new Rollout(run, new RolloutFleet(run, this.#successors), [], undefined);
+    const rollout = new SimulatedRollout(run, new RolloutFleet(run, this.#successors), [], undefined);
     const workload: Scenario['workload'] = (simulated) =>
       rollout.during(() => this.#scenario.workload(simulated));
     const { failure } = await runScenarioOnce(run, { ...this.#scenario, workload }, options);
@@ -67,11 +67,11 @@ export class RolloutRunner {
     // Comparing reads waits for work in flight, which can hide bugs. So only half of the seeds without faults
     // do it.
     const comparesReads = this.#isGenerated && seed % 4 === 1;
-    const reads = comparesReads ? new ReleaseReadCheck(run, isAccepted) : undefined;
+    const reads = comparesReads ? new CrossReleaseReadCheck(run, isAccepted) : undefined;
 
     const fleet = new RolloutFleet(run, this.#successors);
-    const schedule = drawRolloutSchedule(run.client.random('rollout'), fleet.instances, this.#callCount);
-    const rollout = new Rollout(run, fleet, schedule, reads);
+    const schedule = randomRolloutSchedule(run.client.random('rollout'), fleet.instances, this.#callCount);
+    const rollout = new SimulatedRollout(run, fleet, schedule, reads);
 
     const { world } = run;
     const warnings = describeOnlyInstances(fleet);

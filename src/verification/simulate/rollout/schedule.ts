@@ -15,7 +15,7 @@ export interface ScheduledReplacement extends InstanceReplacement {
 }
 
 /** Draws the order of the instances, whether and when to roll back, and after which call each is replaced. */
-export function drawRolloutSchedule(
+export function randomRolloutSchedule(
   random: Prng,
   instances: readonly string[],
   callCount: number,

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
  * The SQLite files as they are after the services' first start. Copying them is much faster than migrating
  * again.
  */
-export class MigratedFiles {
+export class MigratedSqliteFileCache {
   readonly #files = new Map<string, Buffer>();
 
   /** Saves copies of the files. The databases must be closed first. */

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { RolloutRecord } from '../rollout/rollouts.ts';
-import { endsSimulation, type SimulationRun } from '../run.ts';
+import { isFatalSimulationError, type SimulationRun } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
 
 export interface ScenarioRunResult {
@@ -29,7 +29,7 @@ export async function runScenarioOnce(
     await playOpen(run, scenario, options).finally(() => run.close());
     return { run };
   } catch (error) {
-    if (endsSimulation(error)) throw error;
+    if (isFatalSimulationError(error)) throw error;
     return { run, failure: { error } };
   }
 }

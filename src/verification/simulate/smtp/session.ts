@@ -1,5 +1,5 @@
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
-import type { RunFaultsAndLog } from '../world.ts';
+import type { SimulationRunContext } from '../world.ts';
 import { type ReceivedMail, readMail } from './mail.ts';
 
 const accepted = '250 OK';
@@ -11,7 +11,7 @@ const capabilities = ['250-smtp.simulated', '250-8BITMIME', '250 SMTPUTF8'];
 
 /** One connection to the simulated SMTP server (RFC 5321). It accepts any password and any recipient. */
 export class SmtpSession {
-  readonly #world: RunFaultsAndLog;
+  readonly #world: SimulationRunContext;
   readonly #endpoint: VirtualEndpoint;
   readonly #mails: ReceivedMail[];
   #rest = '';
@@ -22,7 +22,7 @@ export class SmtpSession {
   /** The replies still to be sent in an AUTH exchange, one for each line from the client. */
   #signInReplies: string[] = [];
 
-  constructor(world: RunFaultsAndLog, endpoint: VirtualEndpoint, mails: ReceivedMail[]) {
+  constructor(world: SimulationRunContext, endpoint: VirtualEndpoint, mails: ReceivedMail[]) {
     this.#world = world;
     this.#endpoint = endpoint;
     this.#mails = mails;

@@ -16,7 +16,7 @@ export interface TableLayout {
 }
 
 /** The SQL that reads and restores tables. */
-export interface Dialect {
+export interface TableSnapshotDialect {
   /** Selects a `TableColumn` for each column that can be written. */
   readonly columns: string;
   /** Selects the statement that restores the counters of generated ids. */
@@ -36,7 +36,7 @@ const sqliteCounters = 'sqlite_sequence';
 const sqliteRows = ({ name, quoted }: TableLayout): string =>
   name === sqliteCounters ? `${quoted} WHERE substr(name, 1, 9) <> 'holdfast_'` : quoted;
 
-const sqlite: Dialect = {
+const sqlite: TableSnapshotDialect = {
   // SQLite keeps its id counters in a table. It is restored last, because inserts change the counters.
   columns: `SELECT t.name AS tbl, printf('"%w"', t.name) AS quoted, c.name,
       lower(c.type) = 'integer' AND c.pk = 1
@@ -91,7 +91,7 @@ const together = (statements: readonly string[]): string =>
     ? ''
     : `WITH ${statements.map((text, n) => `s${n} AS (${text})`).join()} SELECT 1`;
 
-const postgresql: Dialect = {
+const postgresql: TableSnapshotDialect = {
   columns: `SELECT replace(c.oid::regclass::text, '"', '') AS tbl, c.oid::regclass::text AS quoted,
       attname::text AS name, pg_get_serial_sequence(c.oid::regclass::text, attname) IS NOT NULL AS is_serial
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
@@ -124,4 +124,4 @@ const postgresql: Dialect = {
   ],
 };
 
-export const dialects = { sqlite, postgresql } as const;
+export const tableSnapshotDialects = { sqlite, postgresql } as const;

@@ -1,7 +1,7 @@
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { limits } from '../limits.ts';
 import { queryRows } from './sql-store.ts';
-import type { BackgroundWork } from './store.ts';
+import type { BackgroundWorkInspector } from './store.ts';
 
 /** One row of the platform's tables that stands for work. */
 interface Entry {
@@ -38,7 +38,7 @@ const tableNames = {
 };
 
 /** The timer that moves the clocks, for schedules, sagas and handlers that compare times themselves. */
-export const clockTimerName = 'the next timer';
+export const clockAdvanceTimerName = 'the next timer';
 
 const isDelayedJob = ({ kind, state, at, detail }: Entry): boolean =>
   kind === 'job' && state === 'delayed' && !detail && Number(at) > Date.now() + limits.dueSoonMs;
@@ -49,7 +49,7 @@ const isTimer = (entry: Entry): boolean =>
 const timerOf = ({ name, service }: Entry): string => `the job ${name} of ${service}`;
 
 /** Holdfast's jobs, events and transactions, as the services' tables show them. */
-export class PlatformBackgroundWork implements BackgroundWork {
+export class PlatformBackgroundWork implements BackgroundWorkInspector {
   readonly #databases: ReadonlyMap<string, Database<AnyTables>>;
   readonly #skip: (byMs: number) => void;
   readonly #queries = new Map<string, string>();
@@ -66,7 +66,7 @@ export class PlatformBackgroundWork implements BackgroundWork {
 
   async timers(): Promise<string[]> {
     const timers = (await this.#entries()).filter(isTimer);
-    return timers.length === 0 ? [] : [...timers.filter(isDelayedJob).map(timerOf), clockTimerName];
+    return timers.length === 0 ? [] : [...timers.filter(isDelayedJob).map(timerOf), clockAdvanceTimerName];
   }
 
   async scheduleTimes(): Promise<number[]> {
@@ -76,7 +76,7 @@ export class PlatformBackgroundWork implements BackgroundWork {
 
   async fire(timer: string): Promise<void> {
     const timers = (await this.#entries()).filter(isTimer);
-    if (timer === clockTimerName) {
+    if (timer === clockAdvanceTimerName) {
       const delaysMs = timers.map(({ kind, at }) =>
         Math.max(Number(at) - Date.now(), kind === 'schedule' ? limits.scheduleSkipMs : 0),
       );

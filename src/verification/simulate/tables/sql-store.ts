@@ -1,8 +1,13 @@
 import { CompiledQuery, sql } from 'kysely';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { isPlatformTable } from '../points.ts';
-import { type Dialect, dialects, type TableColumn, type TableLayout } from './dialects.ts';
-import type { RowsByTable, TableStore } from './store.ts';
+import {
+  type TableColumn,
+  type TableLayout,
+  type TableSnapshotDialect,
+  tableSnapshotDialects,
+} from './dialects.ts';
+import type { RowsByTable, SnapshottableStore } from './store.ts';
 
 /**
  * Matches the tables that are never restored, because running instances keep their positions and leases in
@@ -15,26 +20,26 @@ export async function queryRows<T>(database: Database<AnyTables>, text: string):
 }
 
 /** The tables of one service, on SQLite or PostgreSQL. */
-export class SqlStore implements TableStore {
+export class SnapshottableSqlStore implements SnapshottableStore {
   readonly idColumns: readonly string[];
   readonly #service: string;
   readonly #database: Database<AnyTables>;
-  readonly #dialect: Dialect;
+  readonly #dialect: TableSnapshotDialect;
   readonly #tables: readonly TableLayout[];
 
-  static async open(service: string, database: Database<AnyTables>): Promise<SqlStore> {
-    const dialect = dialects[database.status().system];
+  static async open(service: string, database: Database<AnyTables>): Promise<SnapshottableSqlStore> {
+    const dialect = tableSnapshotDialects[database.status().system];
     const all = await queryRows<TableColumn>(database, dialect.columns);
     const tables = [...Map.groupBy(all, ({ tbl }) => tbl)]
       .filter(([name]) => !neverRestored.test(name))
       .map(([name, columns]) => ({ name, quoted: columns[0]?.quoted ?? name, columns }));
-    return new SqlStore(service, database, tables);
+    return new SnapshottableSqlStore(service, database, tables);
   }
 
   private constructor(service: string, database: Database<AnyTables>, tables: readonly TableLayout[]) {
     this.#service = service;
     this.#database = database;
-    this.#dialect = dialects[database.status().system];
+    this.#dialect = tableSnapshotDialects[database.status().system];
     this.#tables = tables;
 
     const columns = tables.flatMap((table) => table.columns);

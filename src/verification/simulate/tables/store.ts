@@ -4,7 +4,7 @@ export type TableRow = Readonly<Record<string, unknown>>;
 export type RowsByTable = Readonly<Record<string, readonly TableRow[]>>;
 
 /** Stored state that the explorer compares. Its methods run in the client's simulated process. */
-export interface TableStore {
+export interface SnapshottableStore {
   snapshot(): Promise<RowsByTable>;
   /**
    * Remembers the state, and returns a function that brings it back. That function resolves to false if it
@@ -18,7 +18,7 @@ export interface TableStore {
 }
 
 /** Work that goes on after a response. Its methods run in the client's simulated process. */
-export interface BackgroundWork {
+export interface BackgroundWorkInspector {
   /**
    * Whether recovery can show no activity for longer than a seed waits. The invariant must then wait until
    * the work has finished.

@@ -1,10 +1,10 @@
 import type { DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { EventOwner } from '../timeline.ts';
+import type { ScheduledEventOwner } from '../timeline.ts';
 import type { ProcessContext } from '../world.ts';
 import type { LockHolder } from './inode.ts';
-import type { DiskMedium } from './medium.ts';
+import type { SimulatedFileSystem } from './medium.ts';
 
 /**
  * The kind of an operation, which determines the faults that apply. `room` is a change that needs disk space.
@@ -12,15 +12,15 @@ import type { DiskMedium } from './medium.ts';
 export type DiskOperationKind = 'read' | 'change' | 'room' | 'sync';
 
 /** Simulates the latency, effect, failure and completion of operations, for both files and the disk. */
-export class DiskOperations implements LockHolder {
-  readonly medium: DiskMedium;
+export class DiskOperationSimulator implements LockHolder {
+  readonly medium: SimulatedFileSystem;
   readonly prng: Prng;
   readonly #process: ProcessContext;
   /** The machine's lifetime: an operation continues after the process that began it has ended. */
-  readonly #system: EventOwner;
+  readonly #system: ScheduledEventOwner;
   #inFlight = 0;
 
-  constructor(process: ProcessContext, medium: DiskMedium, system: EventOwner) {
+  constructor(process: ProcessContext, medium: SimulatedFileSystem, system: ScheduledEventOwner) {
     this.medium = medium;
     this.prng = process.world.diskPrng;
     this.#process = process;

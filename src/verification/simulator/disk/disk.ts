@@ -6,17 +6,17 @@ import type {
   Done,
   OpenOptions,
 } from '../../../foundation/host/index.ts';
-import type { DiskOperations } from './actions.ts';
+import type { DiskOperationSimulator } from './actions.ts';
 import { SimulatedDiskFile } from './file.ts';
 import type { FileNode } from './inode.ts';
-import type { DiskMedium } from './medium.ts';
+import type { SimulatedFileSystem } from './medium.ts';
 
 /** Implements `Disk` for one process on a simulated machine. */
 export class SimulatedDisk implements Disk {
-  readonly #medium: DiskMedium;
-  readonly #actions: DiskOperations;
+  readonly #medium: SimulatedFileSystem;
+  readonly #actions: DiskOperationSimulator;
 
-  constructor(actions: DiskOperations) {
+  constructor(actions: DiskOperationSimulator) {
     this.#medium = actions.medium;
     this.#actions = actions;
   }

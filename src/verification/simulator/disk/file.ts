@@ -1,6 +1,6 @@
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import { assert } from '../../../foundation/std/index.ts';
-import type { DiskOperationKind, DiskOperations } from './actions.ts';
+import type { DiskOperationKind, DiskOperationSimulator } from './actions.ts';
 import type { FileNode } from './inode.ts';
 
 /** An open file. As on the real host, it closes after its last pending operation. */
@@ -8,12 +8,12 @@ export class SimulatedDiskFile implements DiskFile {
   readonly #path: string;
   readonly #node: FileNode;
   readonly #writeThrough: boolean;
-  readonly #actions: DiskOperations;
+  readonly #actions: DiskOperationSimulator;
   #inFlight = 0;
   #closed = false;
   #closing: (() => void) | undefined;
 
-  constructor(path: string, node: FileNode, writeThrough: boolean, actions: DiskOperations) {
+  constructor(path: string, node: FileNode, writeThrough: boolean, actions: DiskOperationSimulator) {
     this.#path = path;
     this.#node = node;
     this.#writeThrough = writeThrough;

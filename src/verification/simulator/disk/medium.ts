@@ -22,7 +22,7 @@ export class DiskImage {
 }
 
 /** The disk of one machine: a tree of files and folders. Its methods take effect at once and atomically. */
-export class DiskMedium {
+export class SimulatedFileSystem {
   #root = new DirectoryNode();
   #names = new DirectoryChangeLog();
   /** When true, files cannot grow, holes cannot be filled and new entries cannot be created. */

@@ -2,9 +2,9 @@ import type { ConnectionHandlers, NetworkFailure } from '../../../foundation/hos
 import { limits } from '../limits.ts';
 import { ReceiveQueue } from './receive-queue.ts';
 import { RetransmitTimer } from './retransmit-timer.ts';
-import { noBytes, type TcpSegment } from './segment.ts';
+import { emptyBytes, type TcpSegment } from './segment.ts';
 import { SendQueue } from './send-queue.ts';
-import type { EndpointServices, PostEvent } from './wire.ts';
+import type { ScheduleProcessCallback, TcpEndpointDependencies } from './wire.ts';
 
 /**
  * One end of a reliable byte stream over packets: a small TCP (RFC 9293) in the operating system of a
@@ -20,8 +20,8 @@ import type { EndpointServices, PostEvent } from './wire.ts';
 export class TcpEndpoint {
   /** The program's handlers. On the accepting side they are attached after the connection exists. */
   #user: ConnectionHandlers | undefined;
-  #post: PostEvent | undefined;
-  readonly #wire: EndpointServices;
+  #post: ScheduleProcessCallback | undefined;
+  readonly #wire: TcpEndpointDependencies;
   readonly #out = new SendQueue();
   readonly #in = new ReceiveQueue();
   #state: 'opening' | 'accepting' | 'open' | 'closed';
@@ -42,7 +42,7 @@ export class TcpEndpoint {
    */
   #recoverTo = 0;
 
-  constructor(wire: EndpointServices, initiator: boolean) {
+  constructor(wire: TcpEndpointDependencies, initiator: boolean) {
     this.#wire = wire;
     this.#state = initiator ? 'opening' : 'accepting';
     const giveUp = (): void => {
@@ -63,7 +63,7 @@ export class TcpEndpoint {
   }
 
   /** Attaches the program's handlers. */
-  attach(user: ConnectionHandlers, post: PostEvent): void {
+  attach(user: ConnectionHandlers, post: ScheduleProcessCallback): void {
     this.#user = user;
     this.#post = post;
     // The program may have destroyed the connection inside its accept callback.
@@ -304,7 +304,7 @@ export class TcpEndpoint {
     });
   }
 
-  #send(kind: TcpSegment['kind'], position = 0, bytes: Uint8Array = noBytes, end = false): void {
+  #send(kind: TcpSegment['kind'], position = 0, bytes: Uint8Array = emptyBytes, end = false): void {
     const windowBytes = this.#in.windowBytes;
     this.#advertisedBytes = windowBytes;
     this.#wire.send({ kind, position, bytes, end, acknowledged: this.#in.expected, windowBytes });

@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
 import type { ScheduledEvent } from '../timeline.ts';
-import type { EndpointServices } from './wire.ts';
+import type { TcpEndpointDependencies } from './wire.ts';
 
 /** Retransmits with exponential backoff, and gives up when nothing has been received for too long. */
 export class RetransmitTimer {
-  readonly #wire: EndpointServices;
+  readonly #wire: TcpEndpointDependencies;
   readonly #tryAgain: () => void;
   readonly #giveUp: () => void;
   /**
@@ -16,7 +16,7 @@ export class RetransmitTimer {
   #dueMs = 0;
   #heardMs = 0;
 
-  constructor(wire: EndpointServices, tryAgain: () => void, giveUp: () => void) {
+  constructor(wire: TcpEndpointDependencies, tryAgain: () => void, giveUp: () => void) {
     this.#wire = wire;
     this.#tryAgain = tryAgain;
     this.#giveUp = giveUp;

@@ -22,7 +22,7 @@ export interface TcpSegment {
   readonly windowBytes: number;
 }
 
-export const noBytes = new Uint8Array(0);
+export const emptyBytes = new Uint8Array(0);
 
 export function describeSegment(segment: TcpSegment): string {
   const { kind, connection, position, bytes, acknowledged } = segment;

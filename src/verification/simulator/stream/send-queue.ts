@@ -1,5 +1,5 @@
 import { assert } from '../../../foundation/std/index.ts';
-import { noBytes } from './segment.ts';
+import { emptyBytes } from './segment.ts';
 
 interface Chunk {
   readonly start: number;
@@ -62,7 +62,7 @@ export class SendQueue {
   slice(position: number, lengthMax: number): { readonly bytes: Uint8Array; readonly end: boolean } {
     const length = Math.max(0, Math.min(lengthMax, this.#bytesEnd - position));
     const end = this.#ending && position + length === this.#bytesEnd;
-    if (length === 0) return { bytes: noBytes, end };
+    if (length === 0) return { bytes: emptyBytes, end };
 
     let index = this.#indexOf(position);
     const first = this.#chunks[index] as Chunk;

@@ -7,10 +7,10 @@ import type {
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { PacketEndpoint, PacketNetwork } from '../packets.ts';
-import type { EventOwner, VirtualTimeline } from '../timeline.ts';
+import type { ScheduledEventOwner, VirtualTimeline } from '../timeline.ts';
 import { TcpEndpoint } from './endpoint.ts';
-import { describeSegment, noBytes, type TcpSegment } from './segment.ts';
-import type { EndpointServices, PostEvent } from './wire.ts';
+import { describeSegment, emptyBytes, type TcpSegment } from './segment.ts';
+import type { ScheduleProcessCallback, TcpEndpointDependencies } from './wire.ts';
 
 /** A machine on the simulated network, as other machines see it. */
 export interface NetworkNode extends PacketEndpoint {
@@ -45,7 +45,7 @@ const portMax = 65535;
 export class TcpStack {
   readonly #internet: NetworkFabric;
   readonly #node: NetworkNode;
-  #system: EventOwner;
+  #system: ScheduledEventOwner;
   readonly #bound = new Map<number, Bound>();
   readonly #endpoints = new Map<number, TcpEndpoint>();
   readonly #lingering: { readonly key: number; readonly untilUs: number }[] = [];
@@ -56,13 +56,13 @@ export class TcpStack {
   readonly #known = new Set<number>();
   #lastPort = firstEphemeralPort - 1;
 
-  constructor(internet: NetworkFabric, node: NetworkNode, system: EventOwner) {
+  constructor(internet: NetworkFabric, node: NetworkNode, system: ScheduledEventOwner) {
     this.#internet = internet;
     this.#node = node;
     this.#system = system;
   }
 
-  listen(address: Address, welcome: AcceptHandler, post: PostEvent): ListenOutcome {
+  listen(address: Address, welcome: AcceptHandler, post: ScheduleProcessCallback): ListenOutcome {
     const { host } = address;
     if (!anyHosts.has(host) && this.resolve(host) !== this.#node) {
       return {
@@ -89,7 +89,11 @@ export class TcpStack {
   }
 
   /** Begins to connect. Returns undefined if there is no such host. */
-  connect(address: Address, user: ConnectionHandlers, post: PostEvent): TcpEndpoint | undefined {
+  connect(
+    address: Address,
+    user: ConnectionHandlers,
+    post: ScheduleProcessCallback,
+  ): TcpEndpoint | undefined {
     const peer = this.resolve(address.host);
     if (peer === undefined) return undefined;
 
@@ -116,7 +120,7 @@ export class TcpStack {
         ...segment,
         toAcceptor: !segment.toAcceptor,
         kind: 'reset',
-        bytes: noBytes,
+        bytes: emptyBytes,
         end: false,
       });
     }
@@ -135,7 +139,7 @@ export class TcpStack {
     this.#lingering.length = 0;
   }
 
-  powerOn(system: EventOwner): void {
+  powerOn(system: ScheduledEventOwner): void {
     this.#system = system;
   }
 
@@ -167,7 +171,7 @@ export class TcpStack {
     const { timeline, packets } = this.#internet;
     const key = keyOf(connection, initiator);
 
-    const wire: EndpointServices = {
+    const wire: TcpEndpointDependencies = {
       nowMs: () => timeline.nowUs / 1000,
       silenceMsMax: () => packets.profile.silenceMsMax,
       send: (segment) => this.#transmit(peer, { ...segment, connection, toAcceptor: initiator, port }),

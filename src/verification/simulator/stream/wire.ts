@@ -2,7 +2,7 @@ import type { ScheduledEvent } from '../timeline.ts';
 import type { TcpSegment } from './segment.ts';
 
 /** The services that an endpoint needs from its machine. */
-export interface EndpointServices {
+export interface TcpEndpointDependencies {
   readonly nowMs: () => number;
   readonly silenceMsMax: () => number;
   readonly send: (segment: Omit<TcpSegment, 'connection' | 'toAcceptor' | 'port'>) => void;
@@ -17,4 +17,4 @@ export interface EndpointServices {
 }
 
 /** Schedules a program's callback as an event of its process. Callbacks run in the order of posting. */
-export type PostEvent = (run: () => void) => void;
+export type ScheduleProcessCallback = (run: () => void) => void;

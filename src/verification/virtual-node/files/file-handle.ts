@@ -6,7 +6,7 @@ const direct = ['appendFile', 'close', 'read', 'readFile', 'readv', 'write', 'wr
 const prefixed = ['chmod', 'chown', 'datasync', 'stat', 'sync', 'truncate', 'utimes'];
 
 /** What `fs.promises.open` resolves to, built on the functions that take a descriptor. */
-export function fileHandle(fd: number): object {
+export function createFileHandle(fd: number): object {
   const bound = (name: string) => promisify(Reflect.get(fs, name)).bind(null, fd);
   return {
     fd,

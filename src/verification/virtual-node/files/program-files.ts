@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { throwSimulationEscape } from '../escapes.ts';
 import type { AnyFunction, PatchSet } from '../patch.ts';
-import { type IsolatedMachine, runInThread, type VirtualProcess } from '../process.ts';
-import { fileHandle } from './file-handle.ts';
+import { type ProgramSandbox, runInThread, type VirtualProcess } from '../process.ts';
+import { createFileHandle } from './file-handle.ts';
 import { FileSystemOverlay } from './overlay.ts';
 
 type Use = 'read' | 'write' | 'remove' | 'open';
@@ -57,7 +57,7 @@ export function patchProgramFiles(patches: PatchSet): void {
       );
       replace(fs.promises, name, (process) => async (...args) => {
         const result = await later(process, args);
-        return name === 'open' ? fileHandle(result as number) : result;
+        return name === 'open' ? createFileHandle(result as number) : result;
       });
       replace(fs, name, (process) => (...args) => {
         const callback: AnyFunction = typeof args.at(-1) === 'function' ? args.pop() : () => {};
@@ -88,7 +88,7 @@ function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], a
   const isOutput = (first === 1 || first === 2) && name !== 'fstat';
   if (isOutput) return writeOutput(process, second);
 
-  const { workingFolder, scratchFolder } = process.options.machine as IsolatedMachine;
+  const { workingFolder, scratchFolder } = process.options.machine as ProgramSandbox;
   const overlay = new FileSystemOverlay(scratchFolder);
   const paths = uses.map((_, index) => absolutePath(workingFolder, args[index]));
   const [path] = paths;

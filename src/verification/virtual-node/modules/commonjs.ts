@@ -2,11 +2,11 @@ import NodeModule, { isBuiltin } from 'node:module';
 import { delimiter, dirname, extname, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type CompiledScript, compileModuleFile, compileScript, getOrCompute } from './compile.ts';
-import { lowerHashCost } from './password-hashes.ts';
-import { type ModuleId, type RequiringModule, resolveRequire } from './toolchain.ts';
+import { lowerPasswordHashCost } from './password-hashes.ts';
+import { type ModuleId, type RequireParentModule, resolveRequire } from './toolchain.ts';
 
 /** What CommonJS needs from the rest of the loader. */
-export interface ScriptHost {
+export interface CjsLoaderHost {
   builtin(id: ModuleId): unknown;
   /** Returns the exports of a module that this thread does not load as CommonJS or JSON. */
   foreignExports(file: string): { readonly exports: unknown } | undefined;
@@ -16,12 +16,17 @@ export interface ScriptHost {
 type Loader = (module: ScriptModule, file: string) => void;
 
 /** One thread's `node:module`. Packages such as module-alias and tsconfig-paths replace these members. */
-export interface ModuleApi {
+export interface NodeModuleApi {
   new (id?: string, parent?: ScriptModule): ScriptModule;
   readonly _cache: Record<string, ScriptModule | undefined>;
   readonly _extensions: Record<string, Loader | undefined>;
   _nodeModulePaths(folder: string): string[];
-  _resolveFilename(request: string, parent?: RequiringModule, isMain?: boolean, options?: object): ModuleId;
+  _resolveFilename(
+    request: string,
+    parent?: RequireParentModule,
+    isMain?: boolean,
+    options?: object,
+  ): ModuleId;
   _load(request: string, parent?: ScriptModule, isMain?: boolean): unknown;
 }
 
@@ -60,15 +65,15 @@ class ScriptModule {
 
 /** The scripts and JSON files of one thread. */
 export class CjsModuleLoader {
-  readonly api: ModuleApi;
+  readonly api: NodeModuleApi;
   readonly nodePath = (process.env.NODE_PATH ?? '')
     .split(delimiter)
     .filter(Boolean)
     .map((each) => resolvePath(each));
-  readonly #host: ScriptHost;
+  readonly #host: CjsLoaderHost;
   #main: ScriptModule | undefined;
 
-  constructor(host: ScriptHost) {
+  constructor(host: CjsLoaderHost) {
     this.#host = host;
     const loader = this;
     class Module extends ScriptModule {
@@ -100,7 +105,7 @@ export class CjsModuleLoader {
   }
 
   /** Also tries the extensions that a transpiler, such as ts-node, has registered. */
-  #resolve(request: string, parent?: RequiringModule, _isMain?: boolean, options?: object): ModuleId {
+  #resolve(request: string, parent?: RequireParentModule, _isMain?: boolean, options?: object): ModuleId {
     try {
       return resolveFilename(request, parent, options);
     } catch (error) {
@@ -154,7 +159,7 @@ export class CjsModuleLoader {
     const compiled = compileModuleFile(file);
     if (compiled.format === 'json') module.exports = JSON.parse(compiled.text);
     if (compiled.format === 'commonjs') this.run(module, compiled);
-    lowerHashCost(file, module.exports);
+    lowerPasswordHashCost(file, module.exports);
   }
 
   #requireFor(module: ScriptModule): unknown {
@@ -179,7 +184,7 @@ function searchPathsOf(folder: string): string[] {
 
 function resolveFilename(
   request: string,
-  parent?: RequiringModule,
+  parent?: RequireParentModule,
 
   options?: object,
 ): ModuleId {

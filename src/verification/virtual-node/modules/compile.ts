@@ -2,8 +2,13 @@ import { dirname } from 'node:path';
 import { compileFunction } from 'node:vm';
 import type { AnyFunction } from '../patch.ts';
 import { runInThread } from '../process.ts';
-import { scopeNames } from './scope.ts';
-import { type ModuleRequest, names, readModuleSource, readScriptSource } from './source.ts';
+import { perThreadGlobalNames } from './scope.ts';
+import {
+  type ModuleRequest,
+  moduleSyntaxReplacements,
+  readModuleSource,
+  readScriptSource,
+} from './source.ts';
 import { type ModuleId, readJavaScript, resolveImport } from './toolchain.ts';
 
 // Node never unloads a module, and evaluates it once. So each file is compiled into a function here, once
@@ -25,7 +30,12 @@ export interface CompiledModule {
 
 type Compiled = CompiledScript | CompiledModule | { readonly format: 'json'; readonly text: string };
 
-const parameters = [...scopeNames, names.import, names.function, names.eval];
+const parameters = [
+  ...perThreadGlobalNames,
+  moduleSyntaxReplacements.import,
+  moduleSyntaxReplacements.function,
+  moduleSyntaxReplacements.eval,
+];
 const compiledFiles = new Map<string, Compiled>();
 const resolvedImports = new Map<string, ModuleId>();
 
@@ -35,7 +45,7 @@ export function getOrCompute<T>(cache: Map<string, T>, key: string, compute: () 
   return cache.get(key) as T;
 }
 
-export const importedId = (specifier: string, parentFile: string): ModuleId =>
+export const resolveImportCached = (specifier: string, parentFile: string): ModuleId =>
   getOrCompute(resolvedImports, `${dirname(parentFile)}\0${specifier}`, () =>
     resolveImport(specifier, parentFile),
   );
@@ -65,7 +75,10 @@ export function compileScript(filename: string, code: string): CompiledScript {
 
 function compileModule(filename: string, code: string): CompiledModule {
   const { body, exports, hasTopLevelAwait, ...source } = readModuleSource(filename, code);
-  const requests = source.requests.map((each) => ({ ...each, id: importedId(each.specifier, filename) }));
+  const requests = source.requests.map((each) => ({
+    ...each,
+    id: resolveImportCached(each.specifier, filename),
+  }));
 
   const getters = exports.map(([name, local]) => `[${JSON.stringify(name)}, () => ${local}]`);
   const head = [
@@ -79,7 +92,7 @@ function compileModule(filename: string, code: string): CompiledModule {
   const options = { filename, lineOffset: -1 };
   const instantiate = compileFunction(
     text,
-    [...parameters, '$imports', names.meta],
+    [...parameters, '$imports', moduleSyntaxReplacements.meta],
     options,
   ) as AnyFunction;
   return { format: 'module', requests, hasTopLevelAwait, instantiate };

@@ -1,6 +1,6 @@
 import { dirname, isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type CompiledModule, importedId } from './compile.ts';
+import { type CompiledModule, resolveImportCached } from './compile.ts';
 import type { ModuleId } from './toolchain.ts';
 
 export type ModuleNamespace = Readonly<Record<string, unknown>>;
@@ -135,7 +135,7 @@ export class EsModules {
       filename: id,
       dirname: dirname(id),
       main: id === this.mainFile,
-      resolve: (specifier: string) => moduleUrlOf(importedId(String(specifier), id)),
+      resolve: (specifier: string) => moduleUrlOf(resolveImportCached(String(specifier), id)),
     };
     const declare = (getters: [string, Getter][]): void => {
       for (const [name, get] of getters) exports.set(name, get);

@@ -3,21 +3,21 @@ import { createRequire, isBuiltin } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { must } from '../../../foundation/std/index.ts';
-import { platformUrl } from '../escapes.ts';
-import { withOwnDispatcher } from '../http-clients.ts';
+import { holdfastSourceFolderUrl } from '../escapes.ts';
+import { withPerProcessUndiciDispatcher } from '../http-clients.ts';
 import { currentThread, runInThread } from '../process.ts';
 import { loadAddon } from './addons.ts';
 import { BuiltinModules } from './builtins.ts';
 import { CjsModuleLoader } from './commonjs.ts';
-import { type CompiledModule, compileModuleFile, importedId } from './compile.ts';
+import { type CompiledModule, compileModuleFile, resolveImportCached } from './compile.ts';
 import { createModuleNamespace, EsModules, type ModuleNamespace, moduleUrlOf } from './es-modules.ts';
 import { LogTransport } from './log-transport.ts';
 import { createModuleScope } from './scope.ts';
-import { names } from './source.ts';
+import { moduleSyntaxReplacements } from './source.ts';
 import { useSourceMaps } from './source-maps.ts';
 import type { ModuleId } from './toolchain.ts';
 
-const platformFolder = fileURLToPath(platformUrl);
+const platformFolder = fileURLToPath(holdfastSourceFolderUrl);
 const fixture = /[\\/]testing[\\/]fixtures[\\/]/;
 /**
  * Matches the packages whose objects pass between a service and Holdfast, so that both must use the same
@@ -81,7 +81,7 @@ export class ThreadModuleLoader {
 
   /** Does what `node --require` or `node --import` does, for a file in the working folder. */
   async preload(how: 'require' | 'import', specifier: string, fromFile: string): Promise<void> {
-    if (how === 'import') await this.#import(importedId(specifier, fromFile));
+    if (how === 'import') await this.#import(resolveImportCached(specifier, fromFile));
     else new this.#scripts.api(fromFile).require(specifier);
   }
 
@@ -100,7 +100,7 @@ export class ThreadModuleLoader {
       // Import outside any process, so that its top-level work does not belong to its first importer.
       const loading = runInThread(undefined, () => import(moduleUrlOf(id)));
       this.#thread.process.universe.scheduler.hold(loading.catch(() => {}));
-      const namespace = withOwnDispatcher(await loading);
+      const namespace = withPerProcessUndiciDispatcher(await loading);
       singletons.set(id, id.startsWith(platformFolder) ? withAdaptedServices(namespace) : namespace);
     }
   }
@@ -140,7 +140,9 @@ export class ThreadModuleLoader {
     if (file.endsWith('.node')) return { exports: loadAddon(this.#thread.process, file) };
     if (threadStream.test(file)) return { exports: LogTransport };
     if (this.#isSingleton(file)) {
-      return { exports: withOwnDispatcher(runInThread(undefined, () => createRequire(file)(file))) };
+      return {
+        exports: withPerProcessUndiciDispatcher(runInThread(undefined, () => createRequire(file)(file))),
+      };
     }
     if (this.#ownModule(file) === undefined) return undefined;
 
@@ -155,13 +157,14 @@ export class ThreadModuleLoader {
 
   #argumentsFor(file: string): unknown[] {
     const load = async (specifier: unknown): Promise<ModuleNamespace> =>
-      this.#import(importedId(String(specifier), file));
+      this.#import(resolveImportCached(String(specifier), file));
     // Some libraries hide `import()` from compilers inside a string of code, so evaluated code is rewritten
     // too.
     const evaluate = (code: string): unknown =>
-      new Function(names.import, `return ${code.replaceAll(/\bimport\(/g, () => `${names.import}(`)}`)(
-        load,
-      );
+      new Function(
+        moduleSyntaxReplacements.import,
+        `return ${code.replaceAll(/\bimport\(/g, () => `${moduleSyntaxReplacements.import}(`)}`,
+      )(load);
     function makeFunction(...parts: string[]): unknown {
       return evaluate(String(new Function(...parts)));
     }

@@ -20,7 +20,7 @@ const cheapOptions = (options: unknown): unknown =>
   Object(options).salt ? options : { ...Object(options), ...cheapArgon2 };
 
 /** Changes the exports of a script, if they are those of bcrypt, bcryptjs or argon2. */
-export function lowerHashCost(file: string, exports: unknown): void {
+export function lowerPasswordHashCost(file: string, exports: unknown): void {
   const lower = (name: string, position: number, change: (cost: unknown) => unknown): void => {
     const real: AnyFunction = Object(exports)[name];
     const cheap: AnyFunction = (...args) => real(...args.toSpliced(position, 1, change(args[position])));

@@ -1,7 +1,7 @@
 import { currentThread, type VirtualThread } from '../process.ts';
 
 /** The global names that each thread has its own value for. */
-export const scopeNames = ['globalThis', 'global', 'Reflect', 'process', 'console'] as const;
+export const perThreadGlobalNames = ['globalThis', 'global', 'Reflect', 'process', 'console'] as const;
 
 /** The globals that each thread has assigned. */
 const assigned = new WeakMap<VirtualThread, object>();
@@ -14,7 +14,7 @@ export function shallowCopy<T extends object>(original: T): T {
   return Object.create(Object.getPrototypeOf(original), descriptors);
 }
 
-/** Returns the values of `scopeNames`. `Reflect` is among them because decorators keep metadata on it. */
+/** Returns the values of `perThreadGlobalNames`. `Reflect` is among them because decorators keep metadata on it. */
 export function createModuleScope(thread: VirtualThread, process: unknown, console: unknown): unknown[] {
   const own: Record<PropertyKey, unknown> = Object.create(null);
   const isInherited = (key: PropertyKey): boolean =>
@@ -43,7 +43,7 @@ export function createModuleScope(thread: VirtualThread, process: unknown, conso
 
   assigned.set(thread, own);
   Object.assign(own, { globalThis: global, global, Reflect: shallowCopy(Reflect), process, console });
-  return scopeNames.map((name) => own[name]);
+  return perThreadGlobalNames.map((name) => own[name]);
 }
 
 /**
@@ -51,7 +51,7 @@ export function createModuleScope(thread: VirtualThread, process: unknown, conso
  * thread's own value.
  */
 function redirect(key: PropertyKey): void {
-  if (typeof key !== 'string' || scopeNames.some((name) => name === key)) return;
+  if (typeof key !== 'string' || perThreadGlobalNames.some((name) => name === key)) return;
   const before = Object.getOwnPropertyDescriptor(globalThis, key);
   if (redirected.has(key) && before?.get !== undefined) return;
   redirected.add(key);

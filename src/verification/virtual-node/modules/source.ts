@@ -21,7 +21,7 @@ export interface ModuleRequest {
 /**
  * The identifiers that replace module-only syntax. They have the same lengths, so that columns do not move.
  */
-export const names = {
+export const moduleSyntaxReplacements = {
   meta: '$importMeta',
   import: '$$load',
   default: '$default',
@@ -55,8 +55,11 @@ export function readModuleSource(file: string, code: string): ModuleSource {
       const id =
         declaration.type.endsWith('Declaration') && 'id' in declaration ? declaration.id : undefined;
       const keywordEnd = code.indexOf('default', node.start) + 'default'.length;
-      edits.push([node.start, keywordEnd, id ? ';' : `let ${names.default}=`], [node.end, node.end, ';']);
-      exports.push(['default', id?.name ?? names.default]);
+      edits.push(
+        [node.start, keywordEnd, id ? ';' : `let ${moduleSyntaxReplacements.default}=`],
+        [node.end, node.end, ';'],
+      );
+      exports.push(['default', id?.name ?? moduleSyntaxReplacements.default]);
     } else if (node.type === 'ExportNamedDeclaration' && node.declaration) {
       edits.push([node.start, node.declaration.start, '']);
       for (const name of namesDeclaredBy(node.declaration)) exports.push([name, name]);
@@ -104,19 +107,21 @@ const awaits = (node: AnyNode): boolean =>
   (node.type === 'VariableDeclaration' && node.kind === 'await using');
 
 function editOf(node: AnyNode, code: string): Edit | undefined {
-  if (node.type === 'ImportExpression') return [node.start, node.start + 'import'.length, names.import];
+  if (node.type === 'ImportExpression')
+    return [node.start, node.start + 'import'.length, moduleSyntaxReplacements.import];
   if (node.type === 'MetaProperty' && node.meta.name === 'import')
-    return [node.start, node.end, names.meta];
+    return [node.start, node.end, moduleSyntaxReplacements.meta];
   if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return undefined;
 
   const { callee } = node;
   const name = callee.type === 'Identifier' ? callee.name : '';
   const text = (): string => code.slice(callee.end, node.end);
-  if (name === 'Function' && /\bimport\(/.test(text())) return [callee.start, callee.end, names.function];
+  if (name === 'Function' && /\bimport\(/.test(text()))
+    return [callee.start, callee.end, moduleSyntaxReplacements.function];
   // Only an `eval` of an `import()` call is rewritten, because any other `eval` may use the variables in its
   // scope.
   if (name === 'eval' && /^\(\s*.import\(\\?['"]/.test(text()))
-    return [callee.start, callee.end, names.eval];
+    return [callee.start, callee.end, moduleSyntaxReplacements.eval];
   return undefined;
 }
 

@@ -3,9 +3,9 @@ import NodeModule from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import {
   enableTypeScript,
-  findSource,
   isSourceFile,
   loadThroughHooks,
+  resolveSourceFile,
   resolveThroughHooks,
   stripTypes,
 } from '../../../foundation/typescript/index.ts';
@@ -18,7 +18,7 @@ import { mapStackFrames } from './source-maps.ts';
 export type ModuleId = string;
 
 /** The module that calls `require`. */
-export interface RequiringModule {
+export interface RequireParentModule {
   readonly filename: string;
   readonly paths: readonly string[];
 }
@@ -30,14 +30,14 @@ export function resolveImport(specifier: string, parentFile: string): ModuleId {
 
 export function resolveRequire(
   specifier: string,
-  parent: RequiringModule | undefined,
+  parent: RequireParentModule | undefined,
   options?: object,
 ): ModuleId {
   try {
     return Reflect.get(NodeModule, '_resolveFilename')(specifier, parent, false, options);
   } catch (error) {
     const from = parent?.filename ?? '';
-    const found = isSourceFile(from) ? findSource(specifier, from) : undefined;
+    const found = isSourceFile(from) ? resolveSourceFile(specifier, from) : undefined;
     if (found === undefined) throw error;
     return found;
   }

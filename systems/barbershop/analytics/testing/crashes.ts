@@ -5,10 +5,10 @@ import { must, Prng } from 'holdfast/std';
 import { expect } from 'vitest';
 import type { BarbersReport } from '../../contracts/analytics.ts';
 import { DemoClient, type DemoUser } from '../../demo/guest.ts';
-import type { Barbershop } from '../../testing/barbershop.ts';
-import { confidentialStrings, type Workload } from './workload.ts';
+import type { BarbershopUnderTest } from '../../testing/barbershop.ts';
+import { type AnalyticsTestWorkload, confidentialStrings } from './workload.ts';
 
-export async function newAdmin(shop: Barbershop, username: string): Promise<DemoClient> {
+export async function newAdmin(shop: BarbershopUnderTest, username: string): Promise<DemoClient> {
   const person: DemoUser = {
     username,
     password: 'secret',
@@ -22,9 +22,9 @@ export async function newAdmin(shop: Barbershop, username: string): Promise<Demo
 }
 
 /** Runs the workload, and kills analytics and its sources with -9 meanwhile. Returns the kills. */
-export async function runWithKills(
-  shop: Barbershop,
-  workload: Workload,
+export async function runWorkloadWithProcessKills(
+  shop: BarbershopUnderTest,
+  workload: AnalyticsTestWorkload,
   steps: number,
   stepsPerKill: number,
 ): Promise<number> {
@@ -49,10 +49,10 @@ export async function runWithKills(
  * Checks the report against the workload's own record, before and after a rebuild, and checks that the
  * warehouse holds no confidential strings.
  */
-export async function expectExactFigures(
-  shop: Barbershop,
+export async function expectExactBarberMetrics(
+  shop: BarbershopUnderTest,
   admin: DemoClient,
-  workload: Workload,
+  workload: AnalyticsTestWorkload,
 ): Promise<void> {
   const rows = async () => {
     const { barbers } = (await admin.send('GET', '/analytics/barbers')) as BarbersReport;

@@ -6,7 +6,7 @@ type Range = { readonly from?: string; readonly to?: string };
 const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
 
 /** Computes a barber's statistics from a test's own record of facts, without SQL. Rows must be unique. */
-export function expectedFigures(
+export function expectedBarberMetrics(
   facts: Omit<RowBatch, 'barbers'>,
   barberId: number,
   range: Range = {},

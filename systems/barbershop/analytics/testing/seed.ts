@@ -13,7 +13,7 @@ export interface SeededChat {
 /**
  * Generates chats within 2025, deterministically from their ids. Either member writes with equal probability.
  */
-export function* inventChats(
+export function* generateSampleChats(
   firstId: number,
   count: number,
   barberIds: readonly number[],

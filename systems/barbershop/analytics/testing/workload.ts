@@ -4,7 +4,7 @@ import { DemoClient } from '../../demo/guest.ts';
 import { retryTransient } from '../../demo/persist.ts';
 import { allDayHours, bookingDate } from '../../testing/booking.ts';
 import { type ExportedRows, emptyBatch } from '../wire.ts';
-import { expectedFigures } from './ledger.ts';
+import { expectedBarberMetrics } from './ledger.ts';
 
 /** Neither string may appear in the warehouse. */
 export const confidentialStrings = { text: 'ConfidentialWords', customerName: 'Zebulon' };
@@ -19,7 +19,7 @@ type Listed = {
 type Stored = { seq: number; user_id: number; at: string; text: string };
 
 /** A random workload that records what it does. Each step tolerates lost responses. */
-export class Workload {
+export class AnalyticsTestWorkload {
   readonly facts = emptyBatch();
   readonly barbers: DemoClient[] = [];
   readonly #customers: DemoClient[] = [];
@@ -37,7 +37,7 @@ export class Workload {
   get expected() {
     return this.barbers.map(({ id }) => ({
       ...{ employee_id: id, first_name: 'Bar', last_name: 'Ber', rating: this.#ratings.get(id) ?? '0.0' },
-      ...expectedFigures(this.facts, id),
+      ...expectedBarberMetrics(this.facts, id),
     }));
   }
 

@@ -5,7 +5,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { Passwords } from 'holdfast/identity';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { migrations, type Tables } from '../schema.ts';
+import { type AuthenTables, migrations } from '../schema.ts';
 import { AuthenInstances } from './instances.ts';
 
 const password = 'secret';
@@ -17,7 +17,7 @@ export function usernameAcceptance(name: string, newPlace: () => Promise<TestPla
   const host = nodeHost({ faultsAllowed: false });
   const { random } = host;
   let authen: AuthenInstances;
-  let old: Database<Tables>;
+  let old: Database<AuthenTables>;
   let hash: string;
 
   const insertAsVersion3 = (username: string) =>

@@ -3,7 +3,7 @@ import { afterEach, expect, it } from 'vitest';
 import { ChatInstances } from './chat-instances.ts';
 
 /** Makes a database refuse writes. Resolves to a function that ends the outage. */
-export type Outage = (place: TestPlace) => Promise<() => Promise<unknown>>;
+export type StartDatabaseOutage = (place: TestPlace) => Promise<() => Promise<unknown>>;
 
 /** Long enough for a database call to time out. */
 const patienceMs = 15_000;
@@ -14,7 +14,11 @@ afterEach(async () => {
 });
 
 /** Tests chat during a temporary database outage. */
-export function outageAcceptance(name: string, newPlace: () => Promise<TestPlace>, begin: Outage): void {
+export function databaseOutageAcceptance(
+  name: string,
+  newPlace: () => Promise<TestPlace>,
+  begin: StartDatabaseOutage,
+): void {
   it(`${name}: an outage fails messages cleanly, and chat recovers automatically`, async () => {
     const place = await newPlace();
     const chat = await ChatInstances.start(place);

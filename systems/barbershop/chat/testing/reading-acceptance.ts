@@ -7,7 +7,7 @@ import { migrations } from '../schema.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 /** Acceptance tests of message history and read marks, for any database engine. */
-export function readingAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
+export function messageHistoryAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let chat: ChatInstances;
   let anna: SignedInTestUser;
   let ben: SignedInTestUser;

@@ -4,7 +4,7 @@ import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, describe, expect, it } from 'vitest';
 import { chatEvents } from '../../events.ts';
-import { Chats } from '../chats.ts';
+import { ChatRepository } from '../chats.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -73,7 +73,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
 
     it('a deleted user cannot start a chat, even right after a successful user lookup', async () => {
       const all = await stage();
-      const chats = new Chats(all.database, host.random);
+      const chats = new ChatRepository(all.database, host.random);
       expect(await chats.start(all.anna.id, all.ben.id)).toBeDefined();
       await remove(all);
       await expect.poll(all.left).toEqual([0, 0, 0]);
@@ -85,7 +85,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
     const { chat, anna, id, identifier, database } = await stage();
     const inside = chat.connect(0, identifier, anna.headers);
     await inside.hears('has joined');
-    await new Chats(database, host.random).remove(id);
+    await new ChatRepository(database, host.random).remove(id);
     await chat.services[1]?.drain(100);
     expect(await inside.closed).toBe(4003);
   });

@@ -1,4 +1,4 @@
 import { userCacheAcceptance } from './testing/acceptance.ts';
-import { startInstances } from './testing/instances.ts';
+import { startInMemoryCacheShards } from './testing/instances.ts';
 
-userCacheAcceptance('instances of chat', startInstances);
+userCacheAcceptance('instances of chat', startInMemoryCacheShards);

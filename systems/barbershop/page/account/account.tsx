@@ -1,16 +1,16 @@
 import { useState } from 'react';
-import { Field, Form, SubmitButton } from '../form.tsx';
+import { Form, FormField, SubmitButton } from '../form.tsx';
 import { changePassword, signOut } from '../session/account.ts';
 import type { Session } from '../session/session.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { AccountDeletion } from './deletion.tsx';
 
 const types = { customer: 'Customer', employee: 'Barber', admin: 'Admin' } as const;
 
-export function Account({ session }: { readonly session: Session }) {
+export function AccountPage({ session }: { readonly session: Session }) {
   return (
     <div className="sheet account">
-      <Title>Account</Title>
+      <PageHeading>Account</PageHeading>
       <p className="lead">
         {session.firstName} {session.lastName}, signed in as <strong>{session.username}</strong> ·{' '}
         {types[session.userType]}
@@ -39,8 +39,13 @@ function Password() {
     <section>
       <h2>Password</h2>
       <Form send={change}>
-        <Field label="Current password" name="password" type="password" autoComplete="current-password" />
-        <Field label="New password" name="new_password" type="password" autoComplete="new-password" />
+        <FormField
+          label="Current password"
+          name="password"
+          type="password"
+          autoComplete="current-password"
+        />
+        <FormField label="New password" name="new_password" type="password" autoComplete="new-password" />
         <SubmitButton>Change password</SubmitButton>
         <p role="status">{isChanged && 'Changed. Other devices have to sign in again.'}</p>
       </Form>

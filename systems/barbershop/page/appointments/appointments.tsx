@@ -3,11 +3,11 @@ import type { Appointment } from '../../contracts/booking.ts';
 import { ErrorMessage } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
-import { LoadingPlaceholder, Notice } from '../notice.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { formatDay, formatTime } from '../times.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { useAsyncAction } from '../use-attempt.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { fetchUserName } from './names.ts';
@@ -30,13 +30,13 @@ const barberActions: Actions = {
   confirmed: { complete: 'Complete', noShow: 'No-show', cancel: 'Cancel' },
 };
 
-export function Appointments({ session }: { readonly session: Session }) {
+export function AppointmentsPage({ session }: { readonly session: Session }) {
   const loaded = useAsyncValue(bookingApi.appointments, limits.appointmentsRefreshMs);
   const { value, reload } = loaded;
   const isBarber = session.userType === 'employee';
   return (
     <div className="sheet">
-      <Title>Appointments</Title>
+      <PageHeading>Appointments</PageHeading>
       <p className="lead">
         {isBarber ? (
           <Link to="/appointments/hours">Set your working hours</Link>
@@ -45,7 +45,7 @@ export function Appointments({ session }: { readonly session: Session }) {
         )}
       </p>
       {value === undefined && <LoadingPlaceholder what="your appointments" loaded={loaded} />}
-      {value?.length === 0 && <Notice>You have no appointments.</Notice>}
+      {value?.length === 0 && <EmptyStateNotice>You have no appointments.</EmptyStateNotice>}
       <ul className="appointments">
         {value?.map((each) => (
           <Row key={each.id} appointment={each} isBarber={isBarber} changed={reload} />

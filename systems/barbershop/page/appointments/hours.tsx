@@ -1,10 +1,10 @@
 import { InvalidInput } from 'holdfast/client';
 import { useCallback } from 'react';
 import { navigate } from '../address.ts';
-import { Field, Form, SubmitButton } from '../form.tsx';
+import { Form, FormField, SubmitButton } from '../form.tsx';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
 
 const days = {
@@ -24,14 +24,14 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
   const hours = loaded.value;
   return (
     <div className="sheet hours">
-      <Title>Working hours</Title>
+      <PageHeading>Working hours</PageHeading>
       <p className="lead">For example 9:00-12:00, 13:00-17:00. Leave a day off empty.</p>
       {hours === undefined ? (
         <LoadingPlaceholder what="your working hours" loaded={loaded} />
       ) : (
         <Form send={save}>
           {Object.entries(days).map(([day, label]) => (
-            <Field
+            <FormField
               key={day}
               label={label}
               name={day}
@@ -41,7 +41,7 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
                 .join(', ')}
             />
           ))}
-          <Field
+          <FormField
             label="Time zone"
             name="time_zone"
             list="zones"
@@ -52,7 +52,7 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
               <option key={zone} value={zone} />
             ))}
           </datalist>
-          <Field
+          <FormField
             label="Minutes each"
             name="slot_minutes"
             type="number"
@@ -60,7 +60,14 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
             max={1440}
             defaultValue={hours.slot_minutes ?? 30}
           />
-          <Field label="Price" name="price" type="number" min={0} step="any" defaultValue={hours.price} />
+          <FormField
+            label="Price"
+            name="price"
+            type="number"
+            min={0}
+            step="any"
+            defaultValue={hours.price}
+          />
           <SubmitButton>Save working hours</SubmitButton>
         </Form>
       )}

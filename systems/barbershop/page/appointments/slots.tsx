@@ -1,16 +1,16 @@
 import { useCallback, useState } from 'react';
 import { navigate } from '../address.ts';
-import { ErrorMessage, Field } from '../form.tsx';
-import { LoadingPlaceholder, Notice } from '../notice.tsx';
+import { ErrorMessage, FormField } from '../form.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { formatDay, formatTime } from '../times.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { useAsyncAction } from '../use-attempt.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { fetchUserName } from './names.ts';
 
 /** A customer picks a day, and one of the barber's free slots on it. */
-export function Booking({ barberId }: { readonly barberId: number }) {
+export function AppointmentSlotPicker({ barberId }: { readonly barberId: number }) {
   const loaded = useAsyncValue(
     useCallback(
       () => Promise.all([fetchUserName(barberId), bookingApi.hours({ employee_id: `${barberId}` })]),
@@ -24,10 +24,10 @@ export function Booking({ barberId }: { readonly barberId: number }) {
   const date = chosen ?? today;
   return (
     <div className="sheet booking">
-      <Title>Book an appointment</Title>
+      <PageHeading>Book an appointment</PageHeading>
       {hours === undefined && <LoadingPlaceholder what="this barber" loaded={loaded} />}
       {hours !== undefined && hours.week === undefined && (
-        <Notice>{name} has not set working hours yet.</Notice>
+        <EmptyStateNotice>{name} has not set working hours yet.</EmptyStateNotice>
       )}
       {hours?.week !== undefined && (
         <>
@@ -35,7 +35,7 @@ export function Booking({ barberId }: { readonly barberId: number }) {
             With {name} · {hours.slot_minutes} minutes · Price {hours.price}. Times are in your own time
             zone.
           </p>
-          <Field
+          <FormField
             label="Day"
             name="date"
             type="date"
@@ -64,7 +64,9 @@ function Slots({ barberId, date }: { readonly barberId: number; readonly date: s
   const at = loaded.value.some((slot) => slot.starts_at === picked) ? new Date(picked) : undefined;
   return (
     <>
-      {loaded.value.length === 0 && <Notice>Nothing is free on this day. Try another one.</Notice>}
+      {loaded.value.length === 0 && (
+        <EmptyStateNotice>Nothing is free on this day. Try another one.</EmptyStateNotice>
+      )}
       <fieldset className="buttons slots" aria-label="Free times">
         {loaded.value.map(({ starts_at: startsAt }) => (
           <button

@@ -4,18 +4,18 @@ import { navigate } from '../address.ts';
 import { findOrStartChat } from '../chats/chats.ts';
 import { authenApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { useAsyncAction } from '../use-attempt.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { BarberList, listBarbers } from './board.tsx';
 
 /** Lists the barbers, to chat with or to rate. */
-export function Barbers({ session }: { readonly session: Session }) {
+export function BarbersPage({ session }: { readonly session: Session }) {
   const barbers = useAsyncValue(listBarbers);
   const isCustomer = session.userType === 'customer';
   return (
     <div className="sheet">
-      <Title>Barbers</Title>
+      <PageHeading>Barbers</PageHeading>
       <p className="lead">
         {isCustomer ? 'Book a time, or ask about a style.' : 'Everybody who cuts hair here.'}
       </p>

@@ -1,9 +1,9 @@
 import type { ReactNode } from 'react';
 import type { Barber } from '../../contracts/authen.ts';
-import { LoadFailure, Notice } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailure } from '../notice.tsx';
 import { anonymousAuthenApi } from '../session/clients.ts';
 import { type LoadState, useAsyncValue } from '../use-loaded.ts';
-import { Stars } from './stars.tsx';
+import { StarRating } from './stars.tsx';
 
 /** Lists the barbers, best rated first. It needs no sign-in. */
 export async function listBarbers(): Promise<readonly Barber[]> {
@@ -29,10 +29,10 @@ interface BarberListProps {
 
 export function BarberList({ barbers: { value, hasFailed, reload }, actions }: BarberListProps) {
   if (value === undefined) {
-    if (!hasFailed) return <Notice waits>Looking who is in …</Notice>;
+    if (!hasFailed) return <EmptyStateNotice waits>Looking who is in …</EmptyStateNotice>;
     return <LoadFailure retry={reload}>The list of barbers cannot be loaded right now.</LoadFailure>;
   }
-  if (value.length === 0) return <Notice>No barber has signed up yet.</Notice>;
+  if (value.length === 0) return <EmptyStateNotice>No barber has signed up yet.</EmptyStateNotice>;
   return (
     <ul className="barbers">
       {value.map((barber) => (
@@ -42,7 +42,7 @@ export function BarberList({ barbers: { value, hasFailed, reload }, actions }: B
               {barber.first_name} {barber.last_name}
             </span>
             <span className="dots" />
-            <Stars rating={barber.rating} />
+            <StarRating rating={barber.rating} />
           </span>
           {actions?.(barber)}
         </li>

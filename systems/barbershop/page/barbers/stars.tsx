@@ -1,7 +1,7 @@
 import type { CSSProperties } from 'react';
 
 /** Shows a rating as stars, with a text for screen readers. */
-export function Stars({ rating }: { readonly rating: string }) {
+export function StarRating({ rating }: { readonly rating: string }) {
   const value = Number(rating);
   if (value === 0) return <span className="stars none">Not rated yet</span>;
   return (

@@ -1,5 +1,5 @@
 import { Link } from '../link.tsx';
-import { Notice } from '../notice.tsx';
+import { EmptyStateNotice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { formatTimeOrDay } from '../times.ts';
 import type { Chat } from './wire.ts';
@@ -13,14 +13,14 @@ interface ChatListProps {
 export function ChatList({ chats, open, session }: ChatListProps) {
   if (chats.length === 0) {
     return session.userType === 'customer' ? (
-      <Notice>
+      <EmptyStateNotice>
         <p>You have not talked to anybody yet.</p>
         <Link to="/barbers" className="main">
           Pick a barber
         </Link>
-      </Notice>
+      </EmptyStateNotice>
     ) : (
-      <Notice>No customer has written yet. New chats appear here.</Notice>
+      <EmptyStateNotice>No customer has written yet. New chats appear here.</EmptyStateNotice>
     );
   }
   return (

@@ -1,10 +1,10 @@
 import { Link } from '../link.tsx';
-import { LoadFailure, Notice } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailure } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { ChatList } from './chat-list.tsx';
-import { chats, hasRefreshFailed, refreshChats } from './chats.ts';
+import { chatListStore, hasChatRefreshFailed, refreshChats } from './chats.ts';
 import { ConversationView } from './conversation-view.tsx';
 
 interface ChatsViewProps {
@@ -15,15 +15,17 @@ interface ChatsViewProps {
 
 /** Shows the chat list beside the open chat. A phone shows only one of the two. */
 export function ChatsView({ session, identifier }: ChatsViewProps) {
-  const known = useStore(chats);
-  const hasFailed = useStore(hasRefreshFailed);
+  const known = useStore(chatListStore);
+  const hasFailed = useStore(hasChatRefreshFailed);
   const open = known?.find((chat) => chat.identifier === identifier);
   return (
     <div className="chats" data-open={identifier !== undefined || undefined}>
       <section className="list" aria-label="Chats">
-        {identifier === undefined ? <Title>Chats</Title> : <h2>Chats</h2>}
+        {identifier === undefined ? <PageHeading>Chats</PageHeading> : <h2>Chats</h2>}
         {known !== undefined && <ChatList {...{ chats: known, open, session }} />}
-        {known === undefined && !hasFailed && <Notice waits>Looking for your chats …</Notice>}
+        {known === undefined && !hasFailed && (
+          <EmptyStateNotice waits>Looking for your chats …</EmptyStateNotice>
+        )}
         {hasFailed && (
           <LoadFailure retry={refreshChats}>
             {known === undefined
@@ -36,14 +38,16 @@ export function ChatsView({ session, identifier }: ChatsViewProps) {
       {open === undefined && (
         <section className="talk nothing">
           {identifier !== undefined && known !== undefined && (
-            <Notice>
-              <Title>There is no such chat</Title>
+            <EmptyStateNotice>
+              <PageHeading>There is no such chat</PageHeading>
               <p>
                 It may have been deleted. <Link to="/chats">See all chats</Link>
               </p>
-            </Notice>
+            </EmptyStateNotice>
           )}
-          {identifier === undefined && !!known?.length && <Notice>Pick a chat to go on talking.</Notice>}
+          {identifier === undefined && !!known?.length && (
+            <EmptyStateNotice>Pick a chat to go on talking.</EmptyStateNotice>
+          )}
         </section>
       )}
     </div>

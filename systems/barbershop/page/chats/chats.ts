@@ -1,42 +1,44 @@
 import { chatApi } from '../session/clients.ts';
-import { session } from '../session/session.ts';
+import { sessionStore } from '../session/session.ts';
 import { ObservableStore } from '../store.ts';
 import { Conversation } from './conversation.ts';
-import { outbox, unsentMessagesOf } from './outbox.ts';
+import { unsentMessageStore, unsentMessagesOf } from './outbox.ts';
 import type { Chat, Message } from './wire.ts';
 
 /** The signed-in user's chats, most recent first. Undefined until they are loaded. */
-export const chats = new ObservableStore<readonly Chat[] | undefined>(undefined);
+export const chatListStore = new ObservableStore<readonly Chat[] | undefined>(undefined);
 
 /** Whether the last attempt to load the chats failed. */
-export const hasRefreshFailed: ObservableStore<boolean> = new ObservableStore(false);
+export const hasChatRefreshFailed: ObservableStore<boolean> = new ObservableStore(false);
 
 export async function refreshChats(): Promise<void> {
-  const userId = session.value?.userId;
+  const userId = sessionStore.value?.userId;
   try {
     const found = await chatApi.overview({});
-    if (session.value?.userId !== userId) return;
-    chats.set(found);
-    hasRefreshFailed.set(false);
+    if (sessionStore.value?.userId !== userId) return;
+    chatListStore.set(found);
+    hasChatRefreshFailed.set(false);
     for (const { id, last } of found) entered.get(id)?.conversation.expects(last?.seq ?? 0);
     for (const chat of found)
       if (unsentMessagesOf(chat.id).length > 0) leaveConversation(openConversation(chat));
   } catch {
-    hasRefreshFailed.set(true);
+    hasChatRefreshFailed.set(true);
   }
 }
 
 /** Marks a chat as read up to its last message, without reloading the list. */
 export function markChatRead(chatId: number, last: Message): void {
-  const known = chats.value?.map((chat) => (chat.id === chatId ? { ...chat, last, unread: 0 } : chat));
+  const known = chatListStore.value?.map((chat) =>
+    chat.id === chatId ? { ...chat, last, unread: 0 } : chat,
+  );
   const timeOf = (chat: Chat): string => chat.last?.at ?? '';
-  chats.set(known?.toSorted((one, other) => timeOf(other).localeCompare(timeOf(one))));
+  chatListStore.set(known?.toSorted((one, other) => timeOf(other).localeCompare(timeOf(one))));
 }
 
 /** Finds or starts a chat with a barber, and resolves to its route in the page. */
 export async function findOrStartChat(employeeId: number): Promise<string> {
   await refreshChats();
-  const known = chats.value?.find((chat) => chat.with?.id === employeeId);
+  const known = chatListStore.value?.find((chat) => chat.with?.id === employeeId);
   if (known !== undefined) return `/chats/${known.identifier}`;
   const { connect_url: url } = await chatApi.start({ employee_id: `${employeeId}` });
   await refreshChats();
@@ -66,14 +68,14 @@ function closeLeft(): void {
   }
 }
 
-outbox.subscribe(closeLeft);
+unsentMessageStore.subscribe(closeLeft);
 
-let userId = session.value?.userId;
-session.subscribe(() => {
-  if (session.value?.userId === userId) return;
-  userId = session.value?.userId;
+let userId = sessionStore.value?.userId;
+sessionStore.subscribe(() => {
+  if (sessionStore.value?.userId === userId) return;
+  userId = sessionStore.value?.userId;
   for (const { conversation } of entered.values()) conversation.close();
   entered.clear();
-  chats.set(undefined);
-  hasRefreshFailed.set(false);
+  chatListStore.set(undefined);
+  hasChatRefreshFailed.set(false);
 });

@@ -7,7 +7,7 @@ interface ComposerProps {
   readonly name: string;
 }
 
-export function Composer({ conversation, name }: ComposerProps) {
+export function MessageComposer({ conversation, name }: ComposerProps) {
   const [text, setText] = useState('');
   const send = (event: FormEvent): void => {
     event.preventDefault();

@@ -1,15 +1,15 @@
 import { useEffect, useState } from 'react';
 import { Link } from '../link.tsx';
-import { BarberPole } from '../pole.tsx';
+import { BarberPoleSpinner } from '../pole.tsx';
 import { useStore } from '../store.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { chatPartnerNameOf } from './chat-list.tsx';
 import { leaveConversation, openConversation } from './chats.ts';
-import { Composer } from './composer.tsx';
+import { MessageComposer } from './composer.tsx';
 import type { Conversation, ConversationState } from './conversation.ts';
-import { Messages, type MessagesProps } from './messages.tsx';
+import { ChatMessageList, type ChatMessageListProps } from './messages.tsx';
 
-export function ConversationView({ chat, session }: Omit<MessagesProps, 'conversation'>) {
+export function ConversationView({ chat, session }: Omit<ChatMessageListProps, 'conversation'>) {
   const [conversation, setConversation] = useState<Conversation>();
   // biome-ignore lint/correctness/useExhaustiveDependencies: only the id identifies a chat.
   useEffect(() => {
@@ -24,7 +24,7 @@ export function ConversationView({ chat, session }: Omit<MessagesProps, 'convers
   );
 }
 
-function Open({ chat, session, conversation }: MessagesProps) {
+function Open({ chat, session, conversation }: ChatMessageListProps) {
   const talk = useStore(conversation.talk);
   const name = chatPartnerNameOf(chat);
   return (
@@ -33,14 +33,14 @@ function Open({ chat, session, conversation }: MessagesProps) {
         <Link to="/chats" className="back" aria-label="All chats">
           ‹
         </Link>
-        <Title>{name}</Title>
+        <PageHeading>{name}</PageHeading>
         <p className="presence" data-there={talk.isThere || undefined}>
           {talk.isTyping ? 'is typing …' : talk.isThere ? 'is here' : ''}
         </p>
       </header>
-      <Messages {...{ chat, session, conversation }} />
+      <ChatMessageList {...{ chat, session, conversation }} />
       <Condition talk={talk} />
-      {talk.state !== 'ended' && <Composer conversation={conversation} name={name} />}
+      {talk.state !== 'ended' && <MessageComposer conversation={conversation} name={name} />}
     </>
   );
 }
@@ -51,7 +51,7 @@ function Condition({ talk: { state } }: { readonly talk: ConversationState }) {
     <div className="condition" role="status">
       {state === 'lost' && (
         <p>
-          <BarberPole turns /> No connection. Go on writing: it is sent as soon as you are back.
+          <BarberPoleSpinner turns /> No connection. Go on writing: it is sent as soon as you are back.
         </p>
       )}
       {state === 'ended' && <p>This chat has been deleted.</p>}

@@ -1,11 +1,11 @@
 import { limits } from '../limits.ts';
 import { chatApi } from '../session/clients.ts';
-import { session } from '../session/session.ts';
+import { sessionStore } from '../session/session.ts';
 import { ObservableStore } from '../store.ts';
 import { ChatConnection } from './connection.ts';
 import {
   addUnsentMessage,
-  markRefused,
+  markMessageRejected,
   removeUnsentMessage,
   type UnsentMessage,
   unsentMessagesOf,
@@ -37,7 +37,7 @@ const initial: ConversationState = {
 export class Conversation {
   readonly talk: ObservableStore<ConversationState> = new ObservableStore(initial);
   readonly #chat: Chat;
-  readonly #userId = session.value?.userId;
+  readonly #userId = sessionStore.value?.userId;
   /** The members' names as they appear in messages. */
   readonly #names: string[];
   #connection: ChatConnection | undefined;
@@ -52,7 +52,7 @@ export class Conversation {
 
   constructor(chat: Chat) {
     this.#chat = chat;
-    const { firstName = '', lastName = '' } = session.value ?? {};
+    const { firstName = '', lastName = '' } = sessionStore.value ?? {};
     this.#names = [shortName(firstName, lastName)];
     if (chat.with !== null) this.#names.push(shortName(chat.with.first_name, chat.with.last_name));
     void this.load();
@@ -103,7 +103,7 @@ export class Conversation {
   }
 
   sayAgain({ id }: UnsentMessage): void {
-    markRefused(id, undefined);
+    markMessageRejected(id, undefined);
     this.#sendWaiting();
   }
 
@@ -181,7 +181,7 @@ export class Conversation {
   #onFrame(frame: ChatServerFrame): void {
     const isOther = 'user_id' in frame && frame.user_id !== this.#userId;
     if (frame.type === 'chat_message' && frame.seq !== undefined) this.#onMessage(frame);
-    else if (frame.type === 'error' && frame.id !== undefined) markRefused(frame.id, frame.detail);
+    else if (frame.type === 'error' && frame.id !== undefined) markMessageRejected(frame.id, frame.detail);
     else if (frame.type === 'presence') {
       this.#change({ isThere: frame.user_ids.some((id) => id !== this.#userId) });
     } else if (frame.type === 'typing' && isOther) {

@@ -1,24 +1,24 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { limits } from '../limits.ts';
-import { LoadFailure, Notice } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailure } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { formatDay, formatTime } from '../times.ts';
 import { markChatRead } from './chats.ts';
 import type { Conversation, ConversationState } from './conversation.ts';
 import { groupMessages, type MessageGroup } from './groups.ts';
-import { outbox, removeUnsentMessage, type UnsentMessage } from './outbox.ts';
+import { removeUnsentMessage, type UnsentMessage, unsentMessageStore } from './outbox.ts';
 import type { Chat } from './wire.ts';
 
-export interface MessagesProps {
+export interface ChatMessageListProps {
   readonly chat: Chat;
   readonly session: Session;
   readonly conversation: Conversation;
 }
 
-export function Messages({ chat, session, conversation }: MessagesProps) {
+export function ChatMessageList({ chat, session, conversation }: ChatMessageListProps) {
   const talk = useStore(conversation.talk);
-  const waiting = useStore(outbox).filter(({ chatId }) => chatId === chat.id);
+  const waiting = useStore(unsentMessageStore).filter(({ chatId }) => chatId === chat.id);
   const { box, isAtEnd, onScroll } = useScroll(talk, waiting.length, () => void conversation.loadOlder());
   useReading(chat.id, conversation, talk, isAtEnd);
   const isEmpty = !['loading', 'failed'].includes(talk.state) && talk.messages.length === 0;
@@ -33,13 +33,13 @@ export function Messages({ chat, session, conversation }: MessagesProps) {
       // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it.
       tabIndex={0}
     >
-      {talk.state === 'loading' && <Notice waits>Fetching what was said …</Notice>}
+      {talk.state === 'loading' && <EmptyStateNotice waits>Fetching what was said …</EmptyStateNotice>}
       {talk.state === 'failed' && (
         <LoadFailure retry={() => conversation.load()}>
           The messages cannot be loaded right now.
         </LoadFailure>
       )}
-      {isEmpty && waiting.length === 0 && <Notice>Nothing said yet. Say hello.</Notice>}
+      {isEmpty && waiting.length === 0 && <EmptyStateNotice>Nothing said yet. Say hello.</EmptyStateNotice>}
       {groupMessages(talk.messages).map((group) => (
         <GroupView key={group.messages[0]?.seq} {...group} isOwn={group.userId === session.userId} />
       ))}

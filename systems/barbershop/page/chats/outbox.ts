@@ -1,4 +1,4 @@
-import { session } from '../session/session.ts';
+import { sessionStore } from '../session/session.ts';
 import { ObservableStore, readLocalStorage } from '../store.ts';
 
 /**
@@ -13,21 +13,21 @@ export interface UnsentMessage {
   readonly problem?: string | undefined;
 }
 
-const storageKey = (): string => `barbershop.outbox.${session.value?.userId}`;
+const storageKey = (): string => `barbershop.outbox.${sessionStore.value?.userId}`;
 const read = (): readonly UnsentMessage[] => readLocalStorage(storageKey()) ?? [];
 
-export const outbox: ObservableStore<readonly UnsentMessage[]> = new ObservableStore(read());
+export const unsentMessageStore: ObservableStore<readonly UnsentMessage[]> = new ObservableStore(read());
 
-session.subscribe(() => outbox.set(read()));
+sessionStore.subscribe(() => unsentMessageStore.set(read()));
 addEventListener('storage', ({ key }) => {
-  if (key === storageKey()) outbox.set(read());
+  if (key === storageKey()) unsentMessageStore.set(read());
 });
 
 /** Updates the stored list, rereading it first because other tabs may have changed it. */
 function change(next: (waiting: readonly UnsentMessage[]) => readonly UnsentMessage[]): void {
   const waiting = next(read());
   localStorage.setItem(storageKey(), JSON.stringify(waiting));
-  outbox.set(waiting);
+  unsentMessageStore.set(waiting);
 }
 
 export function addUnsentMessage(chatId: number, text: string): UnsentMessage {
@@ -37,19 +37,20 @@ export function addUnsentMessage(chatId: number, text: string): UnsentMessage {
 }
 
 export function removeUnsentMessage(id: string | undefined): void {
-  if (outbox.value.some((each) => each.id === id)) change((all) => all.filter((each) => each.id !== id));
+  if (unsentMessageStore.value.some((each) => each.id === id))
+    change((all) => all.filter((each) => each.id !== id));
 }
 
-export function markRefused(id: string, problem: string | undefined): void {
+export function markMessageRejected(id: string, problem: string | undefined): void {
   change((all) => all.map((each) => (each.id === id ? { ...each, problem } : each)));
 }
 
 /** Returns the messages still to be sent. Rejected ones wait for their author's decision. */
 export const unsentMessagesOf = (chatId: number): readonly UnsentMessage[] =>
-  outbox.value.filter((each) => each.chatId === chatId && each.problem === undefined);
+  unsentMessageStore.value.filter((each) => each.chatId === chatId && each.problem === undefined);
 
 /** Clears the stored messages at sign-out. */
-export function forgetMessages(): void {
+export function clearUnsentMessages(): void {
   localStorage.removeItem(storageKey());
-  outbox.set([]);
+  unsentMessageStore.set([]);
 }

@@ -5,7 +5,7 @@ const dayMs = 86_400_000;
 type Point = readonly [atMs: number, value: number];
 type Days = BarberReport['days'];
 
-export interface Series {
+export interface BarberChartSeries {
   readonly report: BarberReport;
   /** The series' index, which selects its colour and dash pattern. */
   readonly slot: number;
@@ -62,12 +62,12 @@ const measures: readonly Measure[] = [
 ];
 
 interface ChartsProps {
-  readonly series: readonly Series[];
+  readonly series: readonly BarberChartSeries[];
   readonly from: string;
   readonly to: string;
 }
 
-export function Charts(props: ChartsProps) {
+export function BarberMetricCharts(props: ChartsProps) {
   return (
     <div className="charts">
       {measures.map((measure) => (

@@ -2,14 +2,14 @@ import { useCallback, useState } from 'react';
 import type { BarberReport, BarbersReport } from '../../contracts/analytics.ts';
 import { ErrorMessage } from '../form.tsx';
 import { limits } from '../limits.ts';
-import { LoadingPlaceholder, Notice } from '../notice.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { analyticsApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { formatDay, formatTime } from '../times.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 import { useAsyncAction } from '../use-attempt.ts';
 import { type LoadState, useAsyncValue } from '../use-loaded.ts';
-import { Charts, type Series } from './chart.tsx';
+import { type BarberChartSeries, BarberMetricCharts } from './chart.tsx';
 import { formatMetric, metricLabels, metricNames } from './columns.ts';
 import { BarberComparison, barberNameOf } from './comparison.tsx';
 
@@ -29,7 +29,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
   const isValid = range.from.length === 10 && range.to.length === 10 && range.from <= range.to;
   return (
     <div className="sheet dashboard">
-      <Title>{isAdmin ? 'Dashboard' : 'Your statistics'}</Title>
+      <PageHeading>{isAdmin ? 'Dashboard' : 'Your statistics'}</PageHeading>
       <div className="range">
         {(['from', 'to'] as const).map((end) => (
           <label key={end}>
@@ -64,7 +64,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
     const slots = chosen ?? Array.from({ length: limits.chartedBarbersMax }, (_, slot) => ids[slot]);
     const charted = slots.map((id) => ids.find((each) => each === id));
     const reports = await Promise.all(charted.map((id) => (id === undefined ? null : reportOf(id, range))));
-    const series = reports.flatMap((each, slot): Series[] =>
+    const series = reports.flatMap((each, slot): BarberChartSeries[] =>
       each === null ? [] : [{ report: each, slot }],
     );
     return { ...report, range, charted, series };
@@ -85,7 +85,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
     <>
       <AsOf loaded={loaded} />
       {barbers.length === 0 ? (
-        <Notice>There are no barbers yet.</Notice>
+        <EmptyStateNotice>There are no barbers yet.</EmptyStateNotice>
       ) : (
         <BarberComparison {...{ barbers, charted, toggle }} />
       )}
@@ -99,7 +99,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
           </li>
         ))}
       </ul>
-      {series.length > 0 && <Charts series={series} {...loaded.value.range} />}
+      {series.length > 0 && <BarberMetricCharts series={series} {...loaded.value.range} />}
     </>
   );
 }
@@ -112,7 +112,8 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
   const loaded = useAsyncValue(load, limits.dashboardRefreshMs);
   if (loaded.value === undefined) return <LoadingPlaceholder what="your statistics" loaded={loaded} />;
   const { report } = loaded.value;
-  if (report === null) return <Notice>Your statistics will be here in a moment.</Notice>;
+  if (report === null)
+    return <EmptyStateNotice>Your statistics will be here in a moment.</EmptyStateNotice>;
   return (
     <>
       <AsOf loaded={loaded} />
@@ -124,7 +125,7 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
           </div>
         ))}
       </dl>
-      <Charts series={[{ report, slot: 0 }]} {...loaded.value.range} />
+      <BarberMetricCharts series={[{ report, slot: 0 }]} {...loaded.value.range} />
     </>
   );
 }

@@ -1,12 +1,12 @@
 import { currentRoute } from '../address.ts';
 import { BarberRatings } from '../barbers/board.tsx';
-import { Field, Form, SubmitButton } from '../form.tsx';
+import { Form, FormField, SubmitButton } from '../form.tsx';
 import { Link } from '../link.tsx';
-import { BarberPole } from '../pole.tsx';
+import { BarberPoleSpinner } from '../pole.tsx';
 import { type Registration, signIn, signUp } from '../session/account.ts';
 import { signOutReason } from '../session/session.ts';
 import { useStore } from '../store.ts';
-import { Title } from '../title.tsx';
+import { PageHeading } from '../title.tsx';
 
 /** The signed-out page: the sign-in form and the list of barbers. */
 export function SignedOutPage() {
@@ -15,11 +15,11 @@ export function SignedOutPage() {
     <div className="entrance">
       <main>
         <p className="brand">
-          <BarberPole /> Barbershop
+          <BarberPoleSpinner /> Barbershop
         </p>
         {isNew ? <SignUp /> : <SignIn />}
       </main>
-      <BarberPole />
+      <BarberPoleSpinner />
       <aside>
         <BarberRatings />
       </aside>
@@ -31,10 +31,10 @@ function SignIn() {
   const why = useStore(signOutReason);
   return (
     <Form send={({ username = '', password = '' }) => signIn(username, password)}>
-      <Title>Come in</Title>
+      <PageHeading>Come in</PageHeading>
       <p className="lead">{why ?? 'Sign in to talk to your barber.'}</p>
-      <Field label="Username" name="username" autoComplete="username" autoCapitalize="none" />
-      <Field label="Password" name="password" type="password" autoComplete="current-password" />
+      <FormField label="Username" name="username" autoComplete="username" autoCapitalize="none" />
+      <FormField label="Password" name="password" type="password" autoComplete="current-password" />
       <SubmitButton>Sign in</SubmitButton>
       <p>
         New here? <Link to="/signup">Sign up</Link>
@@ -46,7 +46,7 @@ function SignIn() {
 function SignUp() {
   return (
     <Form send={(fields) => signUp(fields as unknown as Registration)}>
-      <Title>Take a seat</Title>
+      <PageHeading>Take a seat</PageHeading>
       <p className="lead">An account takes less than a minute.</p>
       <fieldset className="choice">
         <legend>I am here</legend>
@@ -58,17 +58,23 @@ function SignUp() {
         </label>
       </fieldset>
       <div className="pair">
-        <Field label="First name" name="first_name" autoComplete="given-name" maxLength={16} />
-        <Field label="Last name" name="last_name" autoComplete="family-name" maxLength={16} />
+        <FormField label="First name" name="first_name" autoComplete="given-name" maxLength={16} />
+        <FormField label="Last name" name="last_name" autoComplete="family-name" maxLength={16} />
       </div>
-      <Field
+      <FormField
         label="Username"
         name="username"
         autoComplete="username"
         autoCapitalize="none"
         maxLength={32}
       />
-      <Field label="Password" name="password" type="password" autoComplete="new-password" maxLength={128} />
+      <FormField
+        label="Password"
+        name="password"
+        type="password"
+        autoComplete="new-password"
+        maxLength={128}
+      />
       <SubmitButton>Sign up</SubmitButton>
       <p>
         Been here before? <Link to="/">Sign in</Link>

@@ -1,7 +1,7 @@
 import { InvalidInput } from 'holdfast/client';
-import { forgetMessages } from '../chats/outbox.ts';
+import { clearUnsentMessages } from '../chats/outbox.ts';
 import { anonymousAuthenApi, authenApi, gatewayApi, withBearerToken } from './clients.ts';
-import { dropSession, session, storeSession } from './session.ts';
+import { dropSession, sessionStore, storeSession } from './session.ts';
 
 /** Operations on the signed-in user's own account. */
 
@@ -22,7 +22,7 @@ export async function signUp(registration: Registration): Promise<void> {
 
 /** Signs out on all devices. */
 export async function signOut(): Promise<void> {
-  forgetMessages();
+  clearUnsentMessages();
   try {
     await authenApi.signOut();
     dropSession();
@@ -34,13 +34,13 @@ export async function signOut(): Promise<void> {
 /** Changes the password, which ends all sessions, and signs in again. */
 export async function changePassword(from: string, to: string): Promise<void> {
   // The username is read first, because another tab may notice that the session has ended and clear it.
-  const username = session.value?.username;
+  const username = sessionStore.value?.username;
   await authenApi.changePassword({ password: from, new_password: to });
   if (username !== undefined) await signIn(username, to);
 }
 
 export async function deleteAccount(): Promise<void> {
-  await gatewayApi.deleteAccount({ id: session.value?.userId ?? 0 });
-  forgetMessages();
+  await gatewayApi.deleteAccount({ id: sessionStore.value?.userId ?? 0 });
+  clearUnsentMessages();
   dropSession('Your account is deleted, and your conversations with it.');
 }

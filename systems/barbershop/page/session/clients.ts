@@ -6,7 +6,7 @@ import { ChatApi } from '../../contracts/chat.ts';
 import { GatewayApi } from '../../contracts/gateway.ts';
 import { limits } from '../limits.ts';
 import { errorCodeOf } from './problems.ts';
-import { dropSession, type Session, session, storeSession } from './session.ts';
+import { dropSession, type Session, sessionStore, storeSession } from './session.ts';
 
 const ended = 'Your session has ended. Sign in to go on where you were.';
 
@@ -19,12 +19,12 @@ function send(url: string, init: RequestInit): Promise<Response> {
 
 /** Sends a request as the signed-in user. */
 async function sendAsUser(url: string, init: RequestInit): Promise<Response> {
-  const token = (await freshSession())?.token;
+  const token = (await getRefreshedSession())?.token;
   if (token === undefined) return Response.json({ detail: ended }, { status: 401 });
   const headers = { ...Object.fromEntries(new Headers(init.headers)), ...withBearerToken(token).headers };
   const response = await send(url, { ...init, headers });
   // Another tab or device may have ended the session. It is dropped unless a new one has begun meanwhile.
-  if (response.status === 401 && session.value?.token === token) dropSession(ended);
+  if (response.status === 401 && sessionStore.value?.token === token) dropSession(ended);
   return response;
 }
 
@@ -39,20 +39,20 @@ export const gatewayApi = createClient(GatewayApi, { fetch: sendAsUser });
 let refreshing: Promise<void> | undefined;
 
 /** Returns the session, refreshing its token if that expires soon. */
-export async function freshSession(): Promise<Session | undefined> {
-  const current = session.value;
+export async function getRefreshedSession(): Promise<Session | undefined> {
+  const current = sessionStore.value;
   if (current === undefined || current.endsAtMs - Date.now() > limits.tokenLeftMs) return current;
   refreshing ??= refresh(current).finally(() => {
     refreshing = undefined;
   });
   await refreshing;
-  return session.value;
+  return sessionStore.value;
 }
 
 async function refresh(current: Session): Promise<void> {
   try {
     const { token } = await anonymousAuthenApi.refresh(undefined, withBearerToken(current.token));
-    if (session.value?.userId === current.userId) storeSession({ ...session.value, token });
+    if (sessionStore.value?.userId === current.userId) storeSession({ ...sessionStore.value, token });
   } catch (error) {
     // The old token may still be valid for a while, during which the refresh is retried.
     if (errorCodeOf(error) === 'unauthenticated') dropSession(ended);

@@ -19,32 +19,32 @@ const key = 'barbershop.session';
 
 const read = (): Session | undefined => readLocalStorage(key);
 
-export const session: ObservableStore<Session | undefined> = new ObservableStore(read());
+export const sessionStore: ObservableStore<Session | undefined> = new ObservableStore(read());
 
 /** Why the user has to sign in again, unless they signed out themselves. */
 export const signOutReason = new ObservableStore<string | undefined>(undefined);
 
 addEventListener('storage', ({ key: changed }) => {
-  if (changed === key || changed === null) session.set(read());
+  if (changed === key || changed === null) sessionStore.set(read());
 });
 
 // The back/forward cache restores the page as it was, even if the session has ended since.
 addEventListener('pageshow', ({ persisted }) => {
-  if (persisted) session.set(read());
+  if (persisted) sessionStore.set(read());
 });
 
 export function storeSession(started: Omit<Session, 'endsAtMs'>): void {
   const next: Session = { ...started, endsAtMs: Date.now() + lifetimeMsOf(started.token) };
   localStorage.setItem(key, JSON.stringify(next));
   signOutReason.set(undefined);
-  session.set(next);
+  sessionStore.set(next);
 }
 
 /** Ends the session in all tabs. `why` is shown to a user who did not sign out. */
 export function dropSession(why?: string): void {
   localStorage.removeItem(key);
   signOutReason.set(why);
-  session.set(undefined);
+  sessionStore.set(undefined);
 }
 
 /** Returns `exp` minus `iat` (RFC 7519, 4.1), both of which come from the issuer's clock. */

@@ -2,16 +2,16 @@ import { until } from 'holdfast/service/testing';
 import { expect } from 'vitest';
 import {
   deleteKey,
-  get,
+  getKeyValue,
   type KvsTestCluster,
-  put,
+  putKeyValue,
   responseCausalMetadataOf,
 } from '../../testing/cluster.ts';
 import type { KvsInstanceProcess } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
 /** One client that rotates through the replicas and tracks each key's expected, acknowledged value. */
-export class TrackingClient {
+export class ExpectedValueTrackingClient {
   readonly #cluster: KvsTestCluster;
   readonly #values = new Map<string, unknown>();
   #metadata: unknown = null;
@@ -25,7 +25,7 @@ export class TrackingClient {
     for (let number = 0; number < count; number++) {
       const key = `${prefix}${number}`;
       const value = `${key} ${this.#values.size} ${String(this.#values.get(key) ?? '')}`.slice(0, 100);
-      await this.#until(at, number, (replica) => put(replica, key, value, this.#metadata));
+      await this.#until(at, number, (replica) => putKeyValue(replica, key, value, this.#metadata));
       this.#values.set(key, value);
     }
   }
@@ -41,10 +41,10 @@ export class TrackingClient {
   /** Checks that every replica eventually accepts the client's causal token and has the expected values. */
   async check(at: readonly KvsInstanceProcess[] = this.#cluster.replicas): Promise<void> {
     for (const replica of at) {
-      const covers = async () => (await get(replica, 'none', this.#metadata)).status === 404;
+      const covers = async () => (await getKeyValue(replica, 'none', this.#metadata)).status === 404;
       await until(covers, `${replica.address} has caught up`, limits.waitMs);
       const told = new Map<string, unknown>();
-      for (const key of this.#values.keys()) told.set(key, (await get(replica, key)).body.value);
+      for (const key of this.#values.keys()) told.set(key, (await getKeyValue(replica, key)).body.value);
       expect(told, replica.address).toEqual(this.#values);
     }
   }
@@ -52,7 +52,7 @@ export class TrackingClient {
   async #until(
     at: readonly KvsInstanceProcess[],
     number: number,
-    ask: (replica: KvsInstanceProcess) => ReturnType<typeof put>,
+    ask: (replica: KvsInstanceProcess) => ReturnType<typeof putKeyValue>,
   ): Promise<void> {
     const replica = at[number % at.length] as KvsInstanceProcess;
     await until(

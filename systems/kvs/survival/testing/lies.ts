@@ -7,9 +7,9 @@ import {
   encodeRecord,
   encodeRecords,
   encodeText,
+  encodeUint8,
   encodeVector,
   recordKinds,
-  u8,
   varint,
 } from './wire.ts';
 
@@ -64,11 +64,15 @@ export function sendSnapshot(
       }
       if (!staysOpen) stream?.end();
     };
-    const stream = rogue.link.openStream(snapshotStream, concatBytes(varint(epoch), u8(isWhole ? 1 : 0)), {
-      data: () => {},
-      writable: go,
-      closed: (reason = 'ended') => resolve(reason),
-    });
+    const stream = rogue.link.openStream(
+      snapshotStream,
+      concatBytes(varint(epoch), encodeUint8(isWhole ? 1 : 0)),
+      {
+        data: () => {},
+        writable: go,
+        closed: (reason = 'ended') => resolve(reason),
+      },
+    );
     if (stream === undefined) resolve('not opened');
     else go();
   });
@@ -82,23 +86,40 @@ export function lengthPrefixed(chunk: Uint8Array, length = chunk.byteLength): Bu
 }
 
 /** Encodes a chunk of writes that is not the last. */
-export function writesChunk(writes: readonly Uint8Array[]): Buffer {
-  return concatBytes(u8(chunkKinds.entries), ...writes.flatMap((each) => [varint(each.byteLength), each]));
+export function encodeSnapshotWritesChunk(writes: readonly Uint8Array[]): Buffer {
+  return concatBytes(
+    encodeUint8(chunkKinds.entries),
+    ...writes.flatMap((each) => [varint(each.byteLength), each]),
+  );
 }
 
 /** Encodes the final chunk of a snapshot or, unless `isLast`, a piece of its trailer. */
-export function finalChunk(end: Uint8Array, isLast = true): Buffer {
-  return concatBytes(writesChunk([]), varint(0), u8(isLast ? chunkKinds.end : chunkKinds.endPiece), end);
+export function encodeFinalSnapshotChunk(end: Uint8Array, isLast = true): Buffer {
+  return concatBytes(
+    encodeSnapshotWritesChunk([]),
+    varint(0),
+    encodeUint8(isLast ? chunkKinds.end : chunkKinds.endPiece),
+    end,
+  );
 }
 
 /** Encodes a whole snapshot as one chunk. */
-export function singleChunkSnapshot(writes: readonly Uint8Array[], parts: HeaderParts = {}): Buffer {
-  return concatBytes(writesChunk(writes), varint(0), u8(chunkKinds.end), varint(0), snapshotHeader(parts));
+export function singleChunkSnapshot(
+  writes: readonly Uint8Array[],
+  parts: SnapshotHeaderFields = {},
+): Buffer {
+  return concatBytes(
+    encodeSnapshotWritesChunk(writes),
+    varint(0),
+    encodeUint8(chunkKinds.end),
+    varint(0),
+    snapshotHeader(parts),
+  );
 }
 
 type Vector = Iterable<readonly [string, number]>;
 
-export interface HeaderParts {
+export interface SnapshotHeaderFields {
   readonly applied?: Vector;
   readonly stable?: Vector;
   readonly claims?: Vector;
@@ -112,7 +133,7 @@ export interface HeaderParts {
 }
 
 /** Encodes the parts of a snapshot other than its writes. */
-export function snapshotHeader(parts: HeaderParts = {}): Buffer {
+export function snapshotHeader(parts: SnapshotHeaderFields = {}): Buffer {
   const { applied = [], stable = [], claims = [], horizon = 0, stampMax = 0 } = parts;
   const lists = [parts.members, parts.lives, parts.abandoned, parts.vouched, parts.steps];
   return concatBytes(
@@ -124,20 +145,33 @@ export function snapshotHeader(parts: HeaderParts = {}): Buffer {
 }
 
 /** The write that last set whether an address is a member, or which node is bound to it. */
-export interface RegisterWrite {
+export interface MembershipWriteVersion {
   readonly rank?: number;
   readonly stamp: number;
   readonly origin: string;
   readonly sequence?: number;
 }
 
-export function memberEntry(address: string, isPresent: boolean, by: RegisterWrite): Buffer {
+export function encodeMemberEntry(address: string, isPresent: boolean, by: MembershipWriteVersion): Buffer {
   const { rank = 2, stamp, origin, sequence = 1 } = by;
-  const set = concatBytes(u8(1), u8(rank), varint(stamp), encodeText(origin), varint(sequence));
-  return concatBytes(encodeText(address), u8(isPresent ? 1 : 0), set, u8(1), encodeId(origin), set);
+  const set = concatBytes(
+    encodeUint8(1),
+    encodeUint8(rank),
+    varint(stamp),
+    encodeText(origin),
+    varint(sequence),
+  );
+  return concatBytes(
+    encodeText(address),
+    encodeUint8(isPresent ? 1 : 0),
+    set,
+    encodeUint8(1),
+    encodeId(origin),
+    set,
+  );
 }
 
-export function incarnationEntry(origin: string, node: string, start: number, stamp: number): Buffer {
+export function encodeIncarnationEntry(origin: string, node: string, start: number, stamp: number): Buffer {
   return concatBytes(encodeId(origin), encodeId(node), varint(start), varint(stamp));
 }
 
@@ -145,7 +179,12 @@ export function incarnationEntry(origin: string, node: string, start: number, st
  * Encodes a progress report (a claim): at its own sequence number `at`, `claimer` had applied the records of
  * `origin` up to `covers`.
  */
-export function claimEntry(claimer: string, origin: string, at: number, covers: number): Buffer {
+export function encodeProgressReportEntry(
+  claimer: string,
+  origin: string,
+  at: number,
+  covers: number,
+): Buffer {
   return concatBytes(encodeId(claimer), encodeId(origin), varint(1), varint(at), varint(covers));
 }
 

@@ -1,11 +1,11 @@
 import { until } from 'holdfast/service/testing';
 import { expect } from 'vitest';
-import { StoreClients } from '../../load/clients.ts';
+import { KvsLoadClients } from '../../load/clients.ts';
 import type { KvsInstanceProcess } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
 /** The drill's clients without pauses between requests, plus methods that tests wait on. */
-export class ContinuousLoad extends StoreClients {
+export class ContinuousLoad extends KvsLoadClients {
   constructor(replicas: readonly KvsInstanceProcess[], sessions: number) {
     super({ addresses: replicas.map(({ address }) => address), sessions });
   }

@@ -9,14 +9,14 @@ import {
   encodeId,
   encodeRecords,
   encodeText,
+  encodeUint8,
   encodeVector,
-  greetingVerdicts,
+  handshakeVerdicts,
   messageKinds,
-  u8,
   varint,
 } from './wire.ts';
 
-export interface RogueOptions {
+export interface RoguePeerOptions {
   /** The replica it attacks. */
   readonly target: string;
   readonly clusterKey?: string | undefined;
@@ -41,13 +41,13 @@ export class RoguePeer {
   readonly #link: Link;
 
   /** Resolves once the link is up. */
-  static async connect(options: RogueOptions): Promise<RoguePeer> {
+  static async connect(options: RoguePeerOptions): Promise<RoguePeer> {
     const peer = new RoguePeer(options, options.address ?? `127.0.0.1:${await freePort()}`);
     await until(async () => peer.ups > 0, `the rogue has a link to ${options.target}`);
     return peer;
   }
 
-  private constructor({ target, clusterKey }: RogueOptions, address: string) {
+  private constructor({ target, clusterKey }: RoguePeerOptions, address: string) {
     this.address = address;
     this.#links = new Links({
       host: nodeHost({ faultsAllowed: false }),
@@ -100,10 +100,16 @@ export class RoguePeer {
     );
   }
 
-  judge(judgement: (typeof greetingVerdicts)[number]): void {
+  judge(judgement: (typeof handshakeVerdicts)[number]): void {
     this.say(
       messageKinds.verdict,
-      concatBytes(u8(greetingVerdicts.indexOf(judgement)), u8(1), u8(0), u8(0), u8(0)),
+      concatBytes(
+        encodeUint8(handshakeVerdicts.indexOf(judgement)),
+        encodeUint8(1),
+        encodeUint8(0),
+        encodeUint8(0),
+        encodeUint8(0),
+      ),
     );
   }
 

@@ -1,6 +1,11 @@
 import { until } from 'holdfast/service/testing';
 import { expect } from 'vitest';
-import { get, type KvsTestCluster, put, responseCausalMetadataOf } from '../../testing/cluster.ts';
+import {
+  getKeyValue,
+  type KvsTestCluster,
+  putKeyValue,
+  responseCausalMetadataOf,
+} from '../../testing/cluster.ts';
 import { limits } from './limits.ts';
 import { newId } from './rogue-peer.ts';
 
@@ -13,9 +18,10 @@ export async function expectHealthyReplicas(cluster: KvsTestCluster): Promise<vo
     [other, one],
   ] as const) {
     const key = `well-${newId()}`;
-    const written = await put(from, key, key);
+    const written = await putKeyValue(from, key, key);
     expect(written.status).toBe(201);
-    const arrives = async () => (await get(to, key, responseCausalMetadataOf(written))).body.value === key;
+    const arrives = async () =>
+      (await getKeyValue(to, key, responseCausalMetadataOf(written))).body.value === key;
     await until(arrives, 'what is written arrives', limits.waitMs);
   }
   for (const { lines } of cluster.replicas) expect(lines.join('\n')).not.toMatch(/FATAL/);

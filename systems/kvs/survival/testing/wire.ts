@@ -18,16 +18,16 @@ export const recordKinds = {
   echo: 8,
 } as const;
 
-export const greetingVerdicts = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
+export const handshakeVerdicts = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
 
 /** The largest number that the wire format can express. */
-export const hugeNumber = Number.MAX_SAFE_INTEGER;
+export const wireNumberMax = Number.MAX_SAFE_INTEGER;
 
 export function concatBytes(...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat(parts);
 }
 
-export function u8(value: number): Buffer {
+export function encodeUint8(value: number): Buffer {
   return Buffer.of(value);
 }
 
@@ -66,7 +66,7 @@ export interface TestRecordHead {
 export function encodeRecord(kind: number, head: TestRecordHead, ...body: readonly Uint8Array[]): Buffer {
   const { group = 0, origin, sequence, stamp, dependencies = [] } = head;
   return concatBytes(
-    u8(kind),
+    encodeUint8(kind),
     varint(group),
     encodeId(origin),
     varint(sequence),
@@ -76,7 +76,7 @@ export function encodeRecord(kind: number, head: TestRecordHead, ...body: readon
   );
 }
 
-export interface OpeningBody {
+export interface IncarnationStartBody {
   readonly node: string;
   readonly start?: number;
   readonly address: string;
@@ -85,10 +85,10 @@ export interface OpeningBody {
   readonly handsIn?: number;
 }
 
-export function encodeOpening(head: TestRecordHead, body: OpeningBody): Buffer {
+export function encodeIncarnationStart(head: TestRecordHead, body: IncarnationStartBody): Buffer {
   const { node, start = 1, address, abandons = [], vouches = [], handsIn = 0 } = body;
   const lists = [varint(abandons.length), ...abandons.map(encodeId), encodeVector(vouches)];
-  const rest = [u8(0), ...lists, varint(handsIn)];
+  const rest = [encodeUint8(0), ...lists, varint(handsIn)];
   return encodeRecord(
     recordKinds.opening,
     head,
@@ -100,10 +100,10 @@ export function encodeOpening(head: TestRecordHead, body: OpeningBody): Buffer {
 }
 
 export function encodeMemberChange(head: TestRecordHead, address: string, present: boolean): Buffer {
-  return encodeRecord(recordKinds.member, head, encodeText(address), u8(present ? 1 : 0));
+  return encodeRecord(recordKinds.member, head, encodeText(address), encodeUint8(present ? 1 : 0));
 }
 
 export function encodeRecords(epoch: number, list: readonly Uint8Array[]): Buffer {
   const framed = list.flatMap((each) => [varint(each.byteLength), each]);
-  return concatBytes(varint(epoch), u8(0), ...framed);
+  return concatBytes(varint(epoch), encodeUint8(0), ...framed);
 }

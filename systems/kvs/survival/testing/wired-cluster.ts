@@ -8,16 +8,16 @@ import { ReplicaUnderTest } from './replica.ts';
 const port = 8090;
 
 /** Replicas in separate network namespaces, whose links a test can take down. */
-export class NamespacedCluster {
+export class NetworkNamespaceCluster {
   readonly network: Network;
   readonly replicas: readonly ReplicaUnderTest[];
   readonly #folder: string;
 
   /** Resolves when every replica has a link to every other. */
-  static async start(size: number): Promise<NamespacedCluster> {
+  static async start(size: number): Promise<NetworkNamespaceCluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-netns-'));
     const network = await Network.create({ folder, machines: size, port });
-    const cluster = new NamespacedCluster(folder, network);
+    const cluster = new NetworkNamespaceCluster(folder, network);
     try {
       await Promise.all(cluster.replicas.map((replica) => replica.start()));
       for (const replica of cluster.replicas) {

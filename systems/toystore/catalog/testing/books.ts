@@ -13,7 +13,7 @@ export const initialStock = { Tux: 120, Uno: 60, Clue: 30, Lego: 6 } as const;
  * Combines the observations of all customers. Nothing is released or restocked here, so stock only decreases,
  * and no read may return more than any client had already observed.
  */
-export class PurchaseChecker {
+export class StockConsistencyChecker {
   /** The first violation found. */
   problem: string | undefined;
   readonly #most = new Map<string, number>(Object.entries(initialStock));

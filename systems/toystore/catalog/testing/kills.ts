@@ -1,17 +1,17 @@
 import { Prng } from 'holdfast/std';
 import { expect } from 'vitest';
 import { CatalogProcess } from './catalog-process.ts';
-import { Shoppers } from './shoppers.ts';
+import { ConcurrentCatalogBuyers } from './shoppers.ts';
 
 const toys = { Tux: 100, Uno: 100, Clue: 40, Lego: 3 };
 
 /** Kills the catalog `times` times during concurrent purchases, then audits its ledger. */
-export async function killWhileSelling(times: number, seed: number): Promise<void> {
+export async function runCatalogKillTest(times: number, seed: number): Promise<void> {
   const prng = new Prng(seed);
   // Restock often, so that the toys do not stay sold out.
   const catalog = await CatalogProcess.start({ toys, env: { RESTOCK_MS: '50' } });
   try {
-    const shoppers = new Shoppers(catalog, Object.keys(toys), prng.u32());
+    const shoppers = new ConcurrentCatalogBuyers(catalog, Object.keys(toys), prng.u32());
     for (let time = 0; time < times; time++) {
       await shoppers.moreAnswers(1 + prng.below(200));
       await catalog.kill();

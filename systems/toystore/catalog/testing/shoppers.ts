@@ -17,7 +17,7 @@ const repeatMs = 10;
  * Concurrent buyers that outlive catalog restarts and record their responses. Like the order service, they
  * retry with the same id until they get a response.
  */
-export class Shoppers {
+export class ConcurrentCatalogBuyers {
   readonly #catalog: CatalogProcess;
   readonly #prng: Prng;
   readonly #names: readonly string[];

@@ -1,7 +1,7 @@
 import { InvalidationSource } from 'holdfast/cache';
 import type { Host } from 'holdfast/host';
 import type { Simulation } from 'holdfast/simulator';
-import type { Catalog, StockResult } from '../catalog.ts';
+import type { Catalog, StockReservationResult } from '../catalog.ts';
 import { quantityLeft } from '../core/stock.ts';
 import { openCatalog } from '../open.ts';
 import { initialStock, type Purchase } from './books.ts';
@@ -20,7 +20,7 @@ export interface CatalogRequest {
 export interface CatalogReply {
   readonly id: number;
   readonly left?: number;
-  readonly answer?: StockResult;
+  readonly answer?: StockReservationResult;
 }
 
 /** The catalog on a simulated machine: the service without HTTP. */

@@ -2,7 +2,7 @@ import { Cache, InvalidationFeed } from 'holdfast/cache';
 import type { Host } from 'holdfast/host';
 import type { Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { initialStock, type Purchase, type PurchaseChecker } from './books.ts';
+import { initialStock, type Purchase, type StockConsistencyChecker } from './books.ts';
 import { type CatalogReply, type CatalogRequest, catalogName, catalogPort } from './simulated-catalog.ts';
 
 const lookEveryMs = 20;
@@ -16,10 +16,10 @@ export class SimulatedFrontEnd {
   readonly #simulation: Simulation;
   readonly #host: Host;
   readonly #name: string;
-  readonly #books: PurchaseChecker;
+  readonly #books: StockConsistencyChecker;
   readonly #asked = new Map<number, (reply: CatalogReply | undefined) => void>();
 
-  constructor(simulation: Simulation, host: Host, name: string, books: PurchaseChecker) {
+  constructor(simulation: Simulation, host: Host, name: string, books: StockConsistencyChecker) {
     this.#simulation = simulation;
     this.#host = host;
     this.#name = name;

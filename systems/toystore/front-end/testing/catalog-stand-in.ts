@@ -6,7 +6,7 @@ import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 
 /** A fake catalog on a real port, which a test controls directly. */
-export class CatalogStandIn {
+export class FakeCatalogService {
   readonly products = new Map<string, { readonly price: number; quantity: number }>([
     ['Tux', { price: 15.99, quantity: 100 }],
     ['Lego', { price: 49.5, quantity: 3 }],
@@ -45,7 +45,7 @@ export class CatalogStandIn {
         });
       },
     });
-    this.#service = await startService(definition, { host, port: this.#port, env: standaloneVariables });
+    this.#service = await startService(definition, { host, port: this.#port, env: noRegistryEnvVariables });
     return this;
   }
 
@@ -61,4 +61,4 @@ export class CatalogStandIn {
   }
 }
 
-export const standaloneVariables = { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' };
+export const noRegistryEnvVariables = { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' };

@@ -3,7 +3,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { defineService, type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
 import { HoldfastError, keyHeader } from 'holdfast/std';
-import { standaloneVariables } from './catalog-stand-in.ts';
+import { noRegistryEnvVariables } from './catalog-stand-in.ts';
 import { limits } from './limits.ts';
 
 interface Order {
@@ -20,7 +20,7 @@ interface Asked {
 }
 
 /** Three fake order replicas on real ports. The test chooses the leader and the outcome of purchases. */
-export class OrdersStandIn {
+export class FakeOrderReplicas {
   readonly ports: readonly number[];
   readonly orders: Order[] = [];
   /** Every purchase that reached a replica, leader or not. */
@@ -43,8 +43,8 @@ export class OrdersStandIn {
     this.ports = ports;
   }
 
-  static async start(): Promise<OrdersStandIn> {
-    const cluster = new OrdersStandIn([await freePort(), await freePort(), await freePort()]);
+  static async start(): Promise<FakeOrderReplicas> {
+    const cluster = new FakeOrderReplicas([await freePort(), await freePort(), await freePort()]);
     await Promise.all([1, 2, 3].map((id) => cluster.startReplica(id)));
     return cluster;
   }
@@ -101,7 +101,7 @@ export class OrdersStandIn {
       await startService(definition, {
         host: nodeHost({ faultsAllowed: false }),
         port,
-        env: standaloneVariables,
+        env: noRegistryEnvVariables,
       }),
     );
   }

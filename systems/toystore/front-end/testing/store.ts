@@ -1,14 +1,14 @@
 import { freePort, ServiceProcess } from 'holdfast/service/testing';
-import { CatalogStandIn } from './catalog-stand-in.ts';
-import { OrdersStandIn } from './orders-stand-in.ts';
+import { FakeCatalogService } from './catalog-stand-in.ts';
+import { FakeOrderReplicas } from './orders-stand-in.ts';
 
 /** A front end process, with in-process stand-ins for the services that it calls. */
 export class FrontEndFixture {
   readonly frontEnd: ServiceProcess;
-  readonly catalog: CatalogStandIn;
-  readonly orders: OrdersStandIn;
+  readonly catalog: FakeCatalogService;
+  readonly orders: FakeOrderReplicas;
 
-  constructor(frontEnd: ServiceProcess, catalog: CatalogStandIn, orders: OrdersStandIn) {
+  constructor(frontEnd: ServiceProcess, catalog: FakeCatalogService, orders: FakeOrderReplicas) {
     this.frontEnd = frontEnd;
     this.catalog = catalog;
     this.orders = orders;
@@ -16,8 +16,8 @@ export class FrontEndFixture {
 
   static async start(environment: Readonly<Record<string, string>> = {}): Promise<FrontEndFixture> {
     const port = await freePort();
-    const catalog = await new CatalogStandIn(port).start();
-    const orders = await OrdersStandIn.start();
+    const catalog = await new FakeCatalogService(port).start();
+    const orders = await FakeOrderReplicas.start();
     const env = { CATALOG_PORT: String(port), ...orders.environment, ...environment };
     const main = 'systems/toystore/front-end/main.ts';
     const frontEnd = await new ServiceProcess(main, { port: await freePort(), env }).start();

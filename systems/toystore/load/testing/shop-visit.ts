@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { LoadContext } from 'holdfast/topology';
 import { loadToystore } from '../command.ts';
-import type { StandInStore } from './store.ts';
+import type { FakeToystore } from './store.ts';
 
 export interface LoadCommandResult {
   readonly code: number;
@@ -23,7 +23,7 @@ export interface LoadCommandOptions {
 
 /** Runs the load as `holdfast load toystore` does, against a stand-in for the topology. */
 export async function runLoadCommand(
-  store: StandInStore,
+  store: FakeToystore,
   options: LoadContext['options'],
   { interrupted = new AbortController().signal, running = true }: LoadCommandOptions = {},
 ): Promise<LoadCommandResult> {

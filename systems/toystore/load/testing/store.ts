@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { RunningInstance } from 'holdfast/topology';
 
 /** The fault to inject. Most affect every tenth order. */
-export type Fault =
+export type FakeToystoreFault =
   | 'loses it'
   | 'gives its number twice'
   | 'takes another toy for it'
@@ -25,14 +25,14 @@ interface Order {
  * A fake toy store, with front end and replicas in one small server. It injects known faults, which the load
  * generator must detect.
  */
-export class StandInStore {
+export class FakeToystore {
   /** The delay of every response. */
   delayMs = 0;
   /** The number of requests received, and of those currently delayed. */
   asked = 0;
   waiting = 0;
   readonly orders: Order[] = [];
-  readonly #fault: Fault | undefined;
+  readonly #fault: FakeToystoreFault | undefined;
   readonly #server: Server;
   readonly #stock = new Map([
     ['Tux', 10_000],
@@ -44,7 +44,7 @@ export class StandInStore {
   /** The leader id that its replicas report. */
   leader = 3;
 
-  private constructor(fault: Fault | undefined) {
+  private constructor(fault: FakeToystoreFault | undefined) {
     this.#fault = fault;
     this.#server = createServer((request, response) => {
       void this.#answer(request).then(([status, body]) => {
@@ -54,8 +54,8 @@ export class StandInStore {
     });
   }
 
-  static async start(fault?: Fault): Promise<StandInStore> {
-    const store = new StandInStore(fault);
+  static async start(fault?: FakeToystoreFault): Promise<FakeToystore> {
+    const store = new FakeToystore(fault);
     await once(store.#server.listen(0, '127.0.0.1'), 'listening');
     return store;
   }

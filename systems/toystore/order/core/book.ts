@@ -8,7 +8,7 @@ import {
 } from './commands.ts';
 import { OrderKeyIndex } from './order-keys.ts';
 import { type OrderList, OrderTable } from './orders.ts';
-import { readSnapshot, snapshotParts, type UnresolvedPurchase } from './snapshot.ts';
+import { encodeSnapshotParts, readSnapshot, type UnresolvedPurchase } from './snapshot.ts';
 
 /**
  * The order book: the state machine of every order replica. A purchase first commits an intent, whose log
@@ -56,7 +56,7 @@ export class OrderBook implements StateMachine {
   }
 
   snapshot(): () => Uint8Array | undefined {
-    return snapshotParts({
+    return encodeSnapshotParts({
       offset: this.#offset,
       lastRequest: this.#lastRequest,
       open: [...this.#open.values()],

@@ -29,7 +29,7 @@ export type CoordinatorInput =
   | { readonly type: 'left'; readonly ticket: number }
   /** The result of a `propose` or `call-catalog` effect. */
   | { readonly type: 'proposed'; readonly id: number; readonly outcome: ProposalOutcome }
-  | { readonly type: 'catalog-responded'; readonly id: number; readonly result: CatalogResult }
+  | { readonly type: 'catalog-responded'; readonly id: number; readonly result: CatalogReservationResult }
   | { readonly type: 'tick' };
 
 export type ProposalOutcome =
@@ -40,7 +40,7 @@ export type ProposalOutcome =
   | { readonly kind: 'lost' };
 
 /** The catalog's response to a reservation or a release. */
-export type CatalogResult =
+export type CatalogReservationResult =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
   /** The catalog holds no stock for the request and will never reserve any. */

@@ -5,7 +5,7 @@ import { CatalogRequestQueue } from './catalog-queue.ts';
 import type { IdempotencyDigest, OrderBookCommand, PurchaseRequestState } from './commands.ts';
 import type {
   CatalogRequest,
-  CatalogResult,
+  CatalogReservationResult,
   CoordinatorEffect,
   CoordinatorEvent,
   OrderResult,
@@ -185,7 +185,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     }
   }
 
-  #onResponse(id: number, result: CatalogResult, nowMs: number): void {
+  #onResponse(id: number, result: CatalogReservationResult, nowMs: number): void {
     const purchase = this.#inFlight.get(id);
     if (purchase === undefined) return;
     this.#inFlight.delete(id);

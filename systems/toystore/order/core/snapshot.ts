@@ -39,7 +39,7 @@ const { pageOrders, partRecords } = limits;
  * each page of orders. The contents cannot change meanwhile, because requests are replaced rather than
  * mutated, and orders are only appended.
  */
-export function snapshotParts(contents: OrderBookSnapshot): () => Uint8Array | undefined {
+export function encodeSnapshotParts(contents: OrderBookSnapshot): () => Uint8Array | undefined {
   const parts = partsOf(contents);
   return () => parts.next().value ?? undefined;
 }
@@ -71,7 +71,7 @@ function* partsOf({
   }
 }
 
-/** Throws `MalformedBytes` on what `snapshotParts` does not write. */
+/** Throws `MalformedBytes` on what `encodeSnapshotParts` does not write. */
 export function readSnapshot(parts: readonly Uint8Array[], to: SnapshotReader): void {
   const [head, ...rest] = parts;
   if (head === undefined) return;

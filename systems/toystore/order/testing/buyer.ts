@@ -5,7 +5,7 @@ const patienceMsMax = 10_000;
 const attemptMs = 3_000;
 
 /** One order as a front end sends it: retried with the same key until a final response or its deadline. */
-export class Buyer {
+export class SimulatedBuyer {
   readonly key: string;
   /** Whether this is the first buyer with its key. */
   readonly isFirst: boolean;
@@ -71,7 +71,7 @@ export class Buyer {
     else this.#end(answer);
   }
 
-  #end(told: Buyer['told']): void {
+  #end(told: SimulatedBuyer['told']): void {
     if (!this.isWaiting) return;
     this.isWaiting = false;
     this.told = told;

@@ -1,25 +1,25 @@
-import type { CatalogRequest, CatalogResult } from '../core/events.ts';
+import type { CatalogRequest, CatalogReservationResult } from '../core/events.ts';
 
 type Take = Extract<CatalogRequest, { kind: 'take' }>;
 
 /** A model of the catalog: its stock, and a verdict for each request. */
 export class CatalogModel {
   readonly stock: Map<string, number>;
-  readonly #verdicts = new Map<number, CatalogResult & { readonly take?: Take }>();
+  readonly #verdicts = new Map<number, CatalogReservationResult & { readonly take?: Take }>();
   #settledBelow = 0;
 
   constructor(stock: Readonly<Record<string, number>>) {
     this.stock = new Map(Object.entries(stock));
   }
 
-  take(errand: Take): CatalogResult {
+  take(errand: Take): CatalogReservationResult {
     const { request, name, quantity, settledBelow } = errand;
     if (settledBelow > this.#settledBelow) this.#settle(settledBelow);
     if (request < this.#settledBelow) return { kind: 'released' };
     const known = this.#verdicts.get(request);
     if (known !== undefined) return known;
     const left = this.stock.get(name);
-    const verdict: CatalogResult & { readonly take?: Take } =
+    const verdict: CatalogReservationResult & { readonly take?: Take } =
       left === undefined
         ? { kind: 'refused', why: 'unknown-product' }
         : left < quantity
@@ -30,7 +30,7 @@ export class CatalogModel {
     return verdict;
   }
 
-  release(request: number): CatalogResult {
+  release(request: number): CatalogReservationResult {
     const take = this.#verdicts.get(request)?.take;
     if (take !== undefined)
       this.stock.set(take.name, (this.stock.get(take.name) as number) + take.quantity);

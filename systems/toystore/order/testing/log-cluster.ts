@@ -17,15 +17,15 @@ interface Committed {
  * An in-memory replicated log. Within what Raft allows, the test decides which replica leads, when entries
  * commit and when replicas learn of it.
  */
-export class LogCluster {
+export class InMemoryLogCluster {
   readonly committed: Committed[] = [];
   /** The replica whose proposals can commit. Others may still believe that they lead. */
-  leader: MemoryLog | undefined;
+  leader: InMemoryLogReplica | undefined;
   term = 0;
   #lastIndex = 0;
 
   /** Elects a leader, which keeps the first `kept` of its predecessor's uncommitted proposals. */
-  elect(next: MemoryLog, kept: number): void {
+  elect(next: InMemoryLogReplica, kept: number): void {
     const inherited = this.leader?.proposals.slice(0, kept) ?? [];
     this.term += 1;
     // A term begins with an empty entry.
@@ -50,13 +50,13 @@ export class LogCluster {
 }
 
 /** One replica's view of the log. */
-export class MemoryLog implements OrderLog {
+export class InMemoryLogReplica implements OrderLog {
   readonly id: number;
   /** The uncommitted proposals. */
   readonly proposals: Proposal[] = [];
   /** The proposals whose outcome has not been reported yet. */
   readonly #open = new Set<Proposal>();
-  readonly #cluster: LogCluster;
+  readonly #cluster: InMemoryLogCluster;
   readonly #machine: StateMachine;
   readonly #onStatus: (status: LogStatus) => void;
   #reads: { readonly upTo: number; readonly done: (outcome: 'ready' | 'not-leader') => void }[] = [];
@@ -68,7 +68,7 @@ export class MemoryLog implements OrderLog {
 
   constructor(options: {
     readonly id: number;
-    readonly cluster: LogCluster;
+    readonly cluster: InMemoryLogCluster;
     readonly machine: StateMachine;
     readonly onStatus: (status: LogStatus) => void;
   }) {

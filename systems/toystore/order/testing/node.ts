@@ -2,7 +2,7 @@ import type { Clock } from 'holdfast/host';
 import { OrderBook } from '../core/book.ts';
 import type { OrderResult } from '../core/events.ts';
 import { OrderReplica, type PurchaseRequest } from '../order-replica.ts';
-import { MemoryLog } from './log-cluster.ts';
+import { InMemoryLogReplica } from './log-cluster.ts';
 import { ReplicaChecker } from './replica-watch.ts';
 import type { OrderSimulation } from './schedule.ts';
 
@@ -10,7 +10,7 @@ import type { OrderSimulation } from './schedule.ts';
 export class SimulatedReplica {
   readonly id: number;
   readonly book = new OrderBook();
-  readonly log: MemoryLog;
+  readonly log: InMemoryLogReplica;
   readonly replica: OrderReplica;
   readonly #watch: ReplicaChecker;
   /** Callbacks of the waiting clients, called if this incarnation ends before it responds. */
@@ -21,7 +21,7 @@ export class SimulatedReplica {
     this.id = id;
     const { book } = this;
     const { cluster, ledger } = schedule;
-    this.log = new MemoryLog({
+    this.log = new InMemoryLogReplica({
       id,
       cluster,
       machine: book,

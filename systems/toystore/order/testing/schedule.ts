@@ -1,9 +1,9 @@
 import { createSimulation, type Simulation } from 'holdfast/simulator';
 import { must, type Prng } from 'holdfast/std';
-import type { CatalogResult } from '../core/events.ts';
-import { Buyer } from './buyer.ts';
+import type { CatalogReservationResult } from '../core/events.ts';
+import { SimulatedBuyer } from './buyer.ts';
 import { CatalogModel } from './ledger.ts';
-import { LogCluster } from './log-cluster.ts';
+import { InMemoryLogCluster } from './log-cluster.ts';
 import { SimulatedReplica } from './node.ts';
 
 export const initialStock = { Tux: 300, Uno: 200, 'Lego, "large"': 3 };
@@ -19,10 +19,10 @@ const settledWithinMs = 60_000;
 export class OrderSimulation {
   readonly simulation: Simulation;
   readonly prng: Prng;
-  readonly cluster = new LogCluster();
+  readonly cluster = new InMemoryLogCluster();
   readonly ledger = new CatalogModel(initialStock);
   readonly nodes: SimulatedReplica[];
-  readonly buyers: Buyer[] = [];
+  readonly buyers: SimulatedBuyer[] = [];
   /** The invariant violations found. */
   readonly broken: string[] = [];
   #isCalm = false;
@@ -68,7 +68,7 @@ export class OrderSimulation {
   }
 
   /** Sends one catalog request, which may be lost, delayed or duplicated, or lose its response. */
-  callCatalog(ask: () => CatalogResult, done: (answer: CatalogResult) => void): void {
+  callCatalog(ask: () => CatalogReservationResult, done: (answer: CatalogReservationResult) => void): void {
     const { simulation } = this;
     const isLost = this.fails(this.#isCatalogAway ? 1 : 0.1);
     if (isLost) simulation.after(this.delayMs(5_000), () => done({ kind: 'unanswered' }));
@@ -151,7 +151,7 @@ export class OrderSimulation {
     const key = earlier?.key ?? `buyer ${this.buyers.length}`;
     const others = this.buyers.filter((buyer) => buyer.key === key);
     for (const other of others) other.isFollowed = true;
-    const buyer = new Buyer(this, key, earlier === undefined);
+    const buyer = new SimulatedBuyer(this, key, earlier === undefined);
     buyer.isFollowed = others.some(({ isWaiting }) => isWaiting);
     this.buyers.push(buyer);
   }

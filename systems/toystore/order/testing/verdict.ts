@@ -1,7 +1,7 @@
 import { must } from 'holdfast/std';
 import type { OrderBook } from '../core/book.ts';
 import { idempotencyDigestOf } from '../digest.ts';
-import type { Buyer } from './buyer.ts';
+import type { SimulatedBuyer } from './buyer.ts';
 import { initialStock, type OrderSimulation } from './schedule.ts';
 
 /** Returns the violations found at the end of a simulated run. */
@@ -28,7 +28,7 @@ function stockProblems({ ledger }: OrderSimulation, { orders }: OrderBook): stri
 }
 
 function buyerProblems(
-  { key, name, quantity, told, isFirst, isFollowed }: Buyer,
+  { key, name, quantity, told, isFirst, isFollowed }: SimulatedBuyer,
   book: OrderBook,
 ): string[] {
   const number = book.orderWith(idempotencyDigestOf(key));

@@ -5,7 +5,7 @@ import type { Migrations } from '../../../../storage/database/index.ts';
 import type { TestPlace } from '../../../../storage/database/testing/index.ts';
 import { defineApi, implement } from '../../index.ts';
 import { startServices, type TestServices } from '../../testing/services.ts';
-import { headerKeyAcceptance } from './header-keys.ts';
+import { defineIdempotencyHeaderTests } from './header-keys.ts';
 
 const Charge = z.object({ id: z.string(), cents: z.number(), fault: z.boolean().optional() });
 const Payments = defineApi('payments', {
@@ -35,7 +35,7 @@ const payments = (idempotencyRetentionMs?: number) =>
   });
 
 /** Tests the guarantees of idempotency keys on a database engine. */
-export function idempotencyAcceptance(database: () => Promise<TestPlace>): void {
+export function defineIdempotencyTests(database: () => Promise<TestPlace>): void {
   let shop: TestServices;
   beforeAll(async () => {
     Object.assign(state, { limit: 100, isBroken: true });
@@ -81,7 +81,7 @@ export function idempotencyAcceptance(database: () => Promise<TestPlace>): void 
     expect([await rows('d'), await rows('e')]).toEqual([0, 1]);
   });
 
-  headerKeyAcceptance(database);
+  defineIdempotencyHeaderTests(database);
 
   it('forgets an idempotency key after the retention period', async () => {
     await using brief = await startServices([payments(20)], { database });

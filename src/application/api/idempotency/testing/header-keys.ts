@@ -45,7 +45,7 @@ const orders = implement(Orders, {
 });
 
 /** Tests `idempotencyKey: 'header'` on a database engine. */
-export function headerKeyAcceptance(database: () => Promise<TestPlace>): void {
+export function defineIdempotencyHeaderTests(database: () => Promise<TestPlace>): void {
   describe('with the key in a header', () => {
     let app: TestServices;
     beforeAll(async () => {

@@ -1,5 +1,5 @@
 /** Generated handlers, as lists of statements whose effects do not depend on the order of the handlers. */
-import { pick } from '../../../../foundation/std/testing/index.ts';
+import { pickRandomElement } from '../../../../foundation/std/testing/index.ts';
 
 const tenant = "nullif(current_setting('app.tenant', true), '')";
 const circumstances = `concat_ws(' ', session_user, current_user, current_schema(),
@@ -28,13 +28,13 @@ export const schemaSqlForRole = (role) => [
     FOR EACH ROW EXECUTE FUNCTION at_commit()`,
 ];
 
-export const tablesSql = `SELECT (SELECT json_agg(notes ORDER BY notes::text) FROM notes) AS notes,
+export const tableSnapshotSql = `SELECT (SELECT json_agg(notes ORDER BY notes::text) FROM notes) AS notes,
   (SELECT count(*) FROM switches) AS switches, (SELECT total FROM totals)`;
 
 /** A step is SQL, `publish`, `throw`, `{ caught }` or `{ savepoint, isKept }`. */
 export function generateSqlProgram(prng, id, role) {
   const setting = () =>
-    pick(prng, [
+    pickRandomElement(prng, [
       `SET LOCAL ROLE ${role}`,
       `SET LOCAL SESSION AUTHORIZATION ${role}`,
       'SET LOCAL search_path = acme',
@@ -43,7 +43,7 @@ export function generateSqlProgram(prng, id, role) {
       "SET LOCAL TIME ZONE 'Asia/Tokyo'",
     ]);
   const query = () =>
-    pick(prng, [
+    pickRandomElement(prng, [
       `INSERT INTO public.notes VALUES (${id}, 'inserted')`,
       `SELECT public.note(${id}, 'sees ' || count(*)) FROM public.notes WHERE program = ${id}`,
       `INSERT INTO public.switches VALUES ('t${prng.below(3)}')`,
@@ -57,12 +57,16 @@ export function generateSqlProgram(prng, id, role) {
       'publish',
     ]);
   const failure = () =>
-    pick(prng, ['SELECT 1 / 0', 'throw', `INSERT INTO public.notes VALUES (${id}, 'foreign', 'other')`]);
+    pickRandomElement(prng, [
+      'SELECT 1 / 0',
+      'throw',
+      `INSERT INTO public.notes VALUES (${id}, 'foreign', 'other')`,
+    ]);
   const step = (depth) => {
     const kind = prng.below(20);
     if (kind < 5) return setting();
     if (kind < 6 + depth) return failure();
-    if (kind < 7 + depth) return { caught: pick(prng, [query, failure])() };
+    if (kind < 7 + depth) return { caught: pickRandomElement(prng, [query, failure])() };
     if (kind < 10 && depth < 2) return { savepoint: steps(depth + 1), isKept: prng.below(2) === 0 };
     return query();
   };
@@ -70,7 +74,7 @@ export function generateSqlProgram(prng, id, role) {
 
   const lock = 'LOCK TABLE public.gate';
   const lockInSavepoint = { savepoint: [setting(), lock, ...steps(1)], isKept: prng.below(2) === 0 };
-  const opening = pick(prng, [[], [], [lock], [setting(), lock], [lockInSavepoint]]);
+  const opening = pickRandomElement(prng, [[], [], [lock], [setting(), lock], [lockInSavepoint]]);
   return [...opening, ...steps(0), `SELECT public.note(${id}, 'last')`];
 }
 

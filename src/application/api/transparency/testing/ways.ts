@@ -7,7 +7,7 @@ import { defineSaga } from '../../../transactions/index.ts';
 import { defineApi, implement } from '../../index.ts';
 import { startServices } from '../../testing/index.ts';
 
-export const NotedEvent = defineEvent('app.noted', z.int());
+export const TestNoteEvent = defineEvent('app.noted', z.int());
 const Requested = defineEvent('app.requested', z.int());
 const Work = defineJob('work', z.int());
 const terms = { input: z.int(), timeoutMs: 30_000 };
@@ -22,7 +22,7 @@ const App = defineApi('app', {
 });
 
 /** The names of all the kinds of handler that get a transaction (`tx`). */
-export const transactionSources = [...Object.keys(App.operations), 'job', 'consumer'];
+export const transactionalHandlerKinds = [...Object.keys(App.operations), 'job', 'consumer'];
 
 function serviceOf(migrations, work) {
   const handle = ({ payload }, { tx }) => work(payload, tx);
@@ -33,7 +33,7 @@ function serviceOf(migrations, work) {
 
   return implement(App, {
     database: { migrations },
-    publishes: [NotedEvent, Requested],
+    publishes: [TestNoteEvent, Requested],
     jobs: { work: { on: Work, attemptsMax: 1, handle } },
     consumers: { work: { on: Requested, attemptsMax: 1, handle } },
     sagas: {
@@ -55,9 +55,9 @@ function serviceOf(migrations, work) {
 
 /**
  * Starts a service on PostgreSQL that can call `work(id, tx)` from each kind of handler in
- * `transactionSources`.
+ * `transactionalHandlerKinds`.
  */
-export async function startTransactionSourcesService(migrations, work) {
+export async function startTransactionalHandlers(migrations, work) {
   const place = await newPostgres();
   const options = { database: async () => place, env: { LOG_LEVEL: 'silent' } };
   const app = await startServices([serviceOf(migrations, work)], options);

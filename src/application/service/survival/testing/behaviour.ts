@@ -4,6 +4,6 @@ export type InstanceBehaviour =
   /** Closes the connection with a reset. */
   | { readonly does: 'reset' };
 
-export function respondingWith(status: number, delayMs: number): InstanceBehaviour {
+export function fixedResponseBehaviour(status: number, delayMs: number): InstanceBehaviour {
   return { does: 'answer', status, delayMs };
 }

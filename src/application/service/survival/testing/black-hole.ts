@@ -1,4 +1,4 @@
-import { respondingWith } from './behaviour.ts';
+import { fixedResponseBehaviour } from './behaviour.ts';
 import { describeFailedCall, failedSamplesOf, printResults, quantileMs, waitUnderLoad } from './figures.ts';
 import { InstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
@@ -36,7 +36,7 @@ export async function blackHoleScenario({ begins, lastsMs, perS }: BlackHoleOpti
     const [got, posted] = await Promise.all([gets.stop(), posts.stop()]);
     // The instance now executes the requests that it had received, which must not duplicate any POST.
     first.goOn();
-    await first.behave(respondingWith(200, 0));
+    await first.behave(fixedResponseBehaviour(200, 0));
     const lateMs = Math.max(gets.lateMsMax, posts.lateMsMax);
     return verdict(fleet, { begins, stoppedAtMs, lateMs }, got, posted);
   } finally {

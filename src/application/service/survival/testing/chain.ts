@@ -4,7 +4,7 @@ import { must } from '../../../../foundation/std/index.ts';
 import { type Calls, createCalls, fixedDiscovery, instanceAt } from '../../../../network/calls/index.ts';
 import { epochMs, RequestLedger, type RequestLedgerEntry } from './ledger.ts';
 import { IpcChildProcess } from './program.ts';
-import type { CallTransport, HandlingMode, Method } from './work-service.ts';
+import type { CallTransport, LastServiceBehaviour, TestHttpMethod } from './work-service.ts';
 
 const hopFile = path.join(import.meta.dirname, 'hop.ts');
 const registryFile = path.resolve(import.meta.dirname, '../../../../servers/registry/main.ts');
@@ -14,9 +14,9 @@ const names = ['a', 'b', 'c', 'd'] as const;
 const countOf = (name: string | undefined): string => (name === 'a' ? '1' : '3');
 
 export interface ChainRequest {
-  readonly method: Method;
+  readonly method: TestHttpMethod;
   readonly via: CallTransport;
-  readonly how: HandlingMode;
+  readonly how: LastServiceBehaviour;
   readonly timeoutMs: number;
 }
 

@@ -1,4 +1,4 @@
-import { type InstanceBehaviour, respondingWith } from './behaviour.ts';
+import { fixedResponseBehaviour, type InstanceBehaviour } from './behaviour.ts';
 import {
   describeFailedCall,
   failedSamplesOf,
@@ -7,7 +7,7 @@ import {
   waitUnderLoad,
   waitUntil,
 } from './figures.ts';
-import { InstanceFleet, type TimedEvent } from './fleet.ts';
+import { InstanceFleet, type TimestampedCallsEvent } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { type CallSample, LoadGenerator } from './load.ts';
 
@@ -15,9 +15,9 @@ import { type CallSample, LoadGenerator } from './load.ts';
 const warmUpMs = 1_000;
 const settledMs = 2_000;
 
-const sick: InstanceBehaviour = respondingWith(500, 1);
+const sick: InstanceBehaviour = fixedResponseBehaviour(500, 1);
 
-export interface FailingFastOptions {
+export interface FastFailureScenarioOptions {
   /** The latency of the service's successful responses. */
   readonly delayMs: number;
   readonly lastsMs: number;
@@ -25,8 +25,8 @@ export interface FailingFastOptions {
 }
 
 /** One of three instances responds with 500 within a millisecond: it is the quickest of them. */
-export async function fastFailureScenario({ delayMs, lastsMs, perS }: FailingFastOptions) {
-  const fleet = await InstanceFleet.start(3, respondingWith(200, delayMs));
+export async function fastFailureScenario({ delayMs, lastsMs, perS }: FastFailureScenarioOptions) {
+  const fleet = await InstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
   try {
     const load = new LoadGenerator({ calls: fleet.openCalls(), service: fleet.service, perS });
     await waitUnderLoad(warmUpMs);
@@ -51,8 +51,11 @@ export async function fastFailureScenario({ delayMs, lastsMs, perS }: FailingFas
  * Like `fastFailureScenario`, but successful responses are so slow that the failing instance would still be
  * chosen despite its failure penalty. It is therefore ejected, and then healed.
  */
-export async function ejectionAndRecoveryScenario({ delayMs, perS }: Omit<FailingFastOptions, 'lastsMs'>) {
-  const fleet = await InstanceFleet.start(3, respondingWith(200, delayMs));
+export async function ejectionAndRecoveryScenario({
+  delayMs,
+  perS,
+}: Omit<FastFailureScenarioOptions, 'lastsMs'>) {
+  const fleet = await InstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
   try {
     const { first } = fleet;
     const load = new LoadGenerator({ calls: fleet.openCalls(), service: fleet.service, perS });
@@ -61,7 +64,7 @@ export async function ejectionAndRecoveryScenario({ delayMs, perS }: Omit<Failin
     const sickAtMs = epochMs();
     await waitUntil(() => own(fleet).some(isOf('ejected')), 'the failing instance is ejected');
     const ejectedAtMs = epochMs();
-    await first.behave(respondingWith(200, delayMs));
+    await first.behave(fixedResponseBehaviour(200, delayMs));
     await waitUntil(() => own(fleet).some(isOf('restored')), 'the healed instance is restored');
     const backAtMs = epochMs();
     const isBack = () => attemptsAt(fleet, backAtMs).length > 0;
@@ -81,8 +84,8 @@ export async function ejectionAndRecoveryScenario({ delayMs, perS }: Omit<Failin
 }
 
 const isOf =
-  (type: TimedEvent['type']) =>
-  (event: TimedEvent): boolean =>
+  (type: TimestampedCallsEvent['type']) =>
+  (event: TimestampedCallsEvent): boolean =>
     event.type === type;
 
 function told(samples: readonly CallSample[]) {
@@ -107,7 +110,7 @@ function storyOf(fleet: InstanceFleet): string[] {
   return own(fleet).flatMap(({ type }) => (type === 'attempt-ended' ? [] : [type]));
 }
 
-function own(fleet: InstanceFleet): TimedEvent[] {
+function own(fleet: InstanceFleet): TimestampedCallsEvent[] {
   return fleet.events.filter((event) => 'instance' in event && event.instance === fleet.first.id);
 }
 

@@ -1,4 +1,4 @@
-import { respondingWith } from './behaviour.ts';
+import { fixedResponseBehaviour } from './behaviour.ts';
 import {
   describeFailedCall,
   failedSamplesOf,
@@ -33,7 +33,7 @@ export interface FlappingOptions {
 /** One of three instances is killed with -9 and comes back, again and again. */
 export async function flappingScenario(options: FlappingOptions) {
   const { perS, delayMs, balance } = options;
-  const fleet = await InstanceFleet.start(3, respondingWith(200, delayMs));
+  const fleet = await InstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
   try {
     const { service, first } = fleet;
     const methodOf = (number: number) => (number % 3 === 2 ? 'POST' : 'GET');

@@ -9,13 +9,13 @@ import {
   type Instance,
   type UpstreamPolicy,
 } from '../../../../network/calls/index.ts';
-import { type InstanceBehaviour, respondingWith } from './behaviour.ts';
+import { fixedResponseBehaviour, type InstanceBehaviour } from './behaviour.ts';
 import { epochMs, RequestLedger } from './ledger.ts';
 import { IpcChildProcess } from './program.ts';
 
 const file = path.join(import.meta.dirname, 'instance.ts');
 
-export type TimedEvent = CallsEvent & { readonly atMs: number };
+export type TimestampedCallsEvent = CallsEvent & { readonly atMs: number };
 
 /** One instance, as a process that can be killed, stopped, and restarted on the same port. */
 export class InstanceProcess {
@@ -75,12 +75,12 @@ export class InstanceFleet {
   readonly ledger = new RequestLedger();
   readonly instances: readonly InstanceProcess[];
   /** What `calls` reported, in order. */
-  readonly events: TimedEvent[] = [];
+  readonly events: TimestampedCallsEvent[] = [];
   readonly #opened: Calls[] = [];
 
   static async start(
     count: number,
-    behaviour: InstanceBehaviour = respondingWith(200, 5),
+    behaviour: InstanceBehaviour = fixedResponseBehaviour(200, 5),
   ): Promise<InstanceFleet> {
     const fleet = new InstanceFleet(count, behaviour);
     await Promise.all(fleet.instances.map((each) => each.start()));
@@ -113,7 +113,7 @@ export class InstanceFleet {
   }
 
   /** Returns the finished attempts to all instances. */
-  attempts(): Extract<TimedEvent, { type: 'attempt-ended' }>[] {
+  attempts(): Extract<TimestampedCallsEvent, { type: 'attempt-ended' }>[] {
     return this.events.filter((event) => event.type === 'attempt-ended');
   }
 

@@ -10,10 +10,10 @@ import { waitUntil } from './figures.ts';
 import { openLedgerWriter } from './ledger.ts';
 import {
   type CallTransport,
-  type HandlingMode,
-  type Method,
-  workClient,
-  workService,
+  grpcTestClient,
+  grpcTestService,
+  type LastServiceBehaviour,
+  type TestHttpMethod,
 } from './work-service.ts';
 
 const { NAME = '', COUNT = '', NEXT = '', NEXT_COUNT = '', LEDGER = '' } = process.env;
@@ -24,9 +24,9 @@ const contexts: ServiceContext[] = [];
 
 /** One request, independent of its protocol. */
 interface Work {
-  readonly method: Method;
+  readonly method: TestHttpMethod;
   readonly via: CallTransport;
-  readonly how: HandlingMode;
+  readonly how: LastServiceBehaviour;
   readonly id: string;
   /** Calls back when the caller leaves. */
   onLeft(left: () => void): void;
@@ -56,7 +56,7 @@ async function handle(work: Work, context: ServiceContext): Promise<string> {
 
 async function passOn({ method, via, how, id }: Work, { calls }: ServiceContext): Promise<string> {
   const path = `${via}/${how}/${id}`;
-  if (via === 'grpc') return workClient(calls.transport(NEXT))(method, path);
+  if (via === 'grpc') return grpcTestClient(calls.transport(NEXT))(method, path);
   const context = via === 'forgetful' ? withoutAttempt() : undefined;
   const answer = await calls.request(NEXT, { method, path: `/task/${path}`, context });
   if (answer.status === 200) return answer.text();
@@ -86,20 +86,20 @@ const service = defineService({
   upstreams: NEXT === '' ? [] : [NEXT],
   http(app, context) {
     contexts.push(context);
-    app.route<{ Params: { readonly via: CallTransport; readonly how: HandlingMode; readonly id: string } }>(
-      {
-        method: ['GET', 'POST'],
-        url: '/task/:via/:how/:id',
-        handler: ({ method, params }, reply) => {
-          const onLeft = (left: () => void): void => void reply.raw.once('close', left);
-          return handle({ ...params, method: method as Method, onLeft }, context);
-        },
+    app.route<{
+      Params: { readonly via: CallTransport; readonly how: LastServiceBehaviour; readonly id: string };
+    }>({
+      method: ['GET', 'POST'],
+      url: '/task/:via/:how/:id',
+      handler: ({ method, params }, reply) => {
+        const onLeft = (left: () => void): void => void reply.raw.once('close', left);
+        return handle({ ...params, method: method as TestHttpMethod, onLeft }, context);
       },
-    );
+    });
   },
   grpc: (context) => [
-    workService((method, value, { signal }) => {
-      const [via, how, id] = value.split('/') as [CallTransport, HandlingMode, string];
+    grpcTestService((method, value, { signal }) => {
+      const [via, how, id] = value.split('/') as [CallTransport, LastServiceBehaviour, string];
       const onLeft = (left: () => void): void => signal.addEventListener('abort', left, { once: true });
       return handle({ method, via, how, id, onLeft }, context);
     }),

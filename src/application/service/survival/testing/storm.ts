@@ -1,13 +1,13 @@
-import { type InstanceBehaviour, respondingWith } from './behaviour.ts';
+import { fixedResponseBehaviour, type InstanceBehaviour } from './behaviour.ts';
 import { printResults, quantileMs, waitUnderLoad } from './figures.ts';
 import { InstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { LoadGenerator } from './load.ts';
 
-export type StormFailure = 'answers 503' | 'resets after reading' | 'is not listening';
+export type FailureStormMode = 'answers 503' | 'resets after reading' | 'is not listening';
 
-const behaviours: Readonly<Record<StormFailure, InstanceBehaviour | undefined>> = {
-  'answers 503': respondingWith(503, 0),
+const behaviours: Readonly<Record<FailureStormMode, InstanceBehaviour | undefined>> = {
+  'answers 503': fixedResponseBehaviour(503, 0),
   'resets after reading': { does: 'reset' },
   'is not listening': undefined,
 };
@@ -19,14 +19,14 @@ const retriesPerS = 10;
 const pauseMaxMs = 4_000;
 const shorterPauses = 4;
 
-export interface StormOptions {
-  readonly trouble: StormFailure;
+export interface FailureStormOptions {
+  readonly trouble: FailureStormMode;
   readonly lastsMs: number;
   readonly perS: number;
 }
 
 /** All instances of a service fail in the same way under constant load. */
-export async function failureStormScenario({ trouble, lastsMs, perS }: StormOptions) {
+export async function failureStormScenario({ trouble, lastsMs, perS }: FailureStormOptions) {
   const behaviour = behaviours[trouble];
   const fleet = await InstanceFleet.start(3, behaviour);
   try {

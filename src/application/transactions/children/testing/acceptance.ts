@@ -23,7 +23,7 @@ const parentOf = (saga, options) =>
     .each('files', { saga, items: ({ input }) => range(input), concurrency: 1, ...options });
 
 /** Tests `each`, `repeat` and `child` on a database engine. */
-export function childrenAcceptance(newPlace) {
+export function defineChildSagaTests(newPlace) {
   async function open(parent, others) {
     const start = await openTransactionFixture(newPlace, ['shop']);
     const startWith = (more) => start('shop', { migrations, transactions: { parent, ...others }, ...more });

@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { must, Prng } from '../../../../foundation/std/index.ts';
 import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
-import { okOutcome, TestUpstream, targetInLine, testInstance } from '../../testing/upstream.ts';
+import {
+  okOutcome,
+  TestUpstream,
+  targetInstanceOfEffectLine,
+  testInstance,
+} from '../../testing/upstream.ts';
 import { PowerOfTwoChoices } from './p2c.ts';
 
 describe('p2c', () => {
@@ -30,7 +35,7 @@ describe('p2c', () => {
       const counts = new Map<string, number>();
       for (let index = 0; index < 600; index++) {
         upstream.call(`x${index}`);
-        const to = targetInLine(upstream.take()[0]);
+        const to = targetInstanceOfEffectLine(upstream.take()[0]);
         counts.set(to, (counts.get(to) ?? 0) + 1);
         const bad = to === 'a1';
         upstream.nowMs += bad && trouble === 'slow' ? 200 : 2;

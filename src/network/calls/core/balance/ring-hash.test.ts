@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../../limits.ts';
 import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
 import {
+  connectionRefusedOutcome,
   failedOutcome,
   okOutcome,
-  refusedOutcome,
   TestUpstream,
   testInstances,
 } from '../../testing/upstream.ts';
@@ -146,7 +146,7 @@ describe('an upstream with ring-hash', () => {
         seed,
       });
       upstream.call('x', { key: 'k' });
-      upstream.ends('x', refusedOutcome);
+      upstream.ends('x', connectionRefusedOutcome);
       seconds.add(upstream.at('x') as string);
     }
     expect(seconds.size).toBe(1);

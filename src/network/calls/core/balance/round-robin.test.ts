@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
-import { TestUpstream, targetInLine, testInstance } from '../../testing/upstream.ts';
+import { TestUpstream, targetInstanceOfEffectLine, testInstance } from '../../testing/upstream.ts';
 import type { UpstreamEndpoint } from '../endpoint.ts';
 import { RoundRobin } from './round-robin.ts';
 
@@ -24,7 +24,7 @@ describe('round-robin', () => {
   it('cycles through the instances in a fixed order', () => {
     const upstream = new TestUpstream(['a1', 'a2', 'a3'].map((id) => testInstance(id)));
     for (let index = 0; index < 9; index++) upstream.call(`x${index}`);
-    const targets = upstream.take().map(targetInLine);
+    const targets = upstream.take().map(targetInstanceOfEffectLine);
     for (const id of ['a1', 'a2', 'a3']) expect(targets.filter((each) => each === id)).toHaveLength(3);
     expect(targets.slice(0, 3)).toEqual(targets.slice(3, 6));
   });

@@ -4,7 +4,7 @@ import { limits } from '../../limits.ts';
 import type { RedisAddress } from './address.ts';
 import { RedisConnection } from './connection.ts';
 import type { RedisLeases } from './leases.ts';
-import { RedisLink } from './link.ts';
+import { ReconnectingRedisClient } from './link.ts';
 
 export interface ChangeFeedOptions {
   readonly host: Host;
@@ -18,12 +18,12 @@ export interface ChangeFeedOptions {
 /** Follows the store's changes on a separate connection, because its reads block in Redis. */
 export class ChangeFeed {
   readonly #options: ChangeFeedOptions;
-  readonly #link: RedisLink;
+  readonly #link: ReconnectingRedisClient;
 
   constructor(options: ChangeFeedOptions) {
     const { host, address } = options;
     this.#options = options;
-    this.#link = new RedisLink({
+    this.#link = new ReconnectingRedisClient({
       host,
       address,
       onUp: (connection) => {

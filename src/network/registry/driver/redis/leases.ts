@@ -2,12 +2,12 @@ import { z } from 'zod';
 import type { Instance } from '../../../calls/index.ts';
 import type { Held, LeasesReport, PutDecision } from '../../core/leases-events.ts';
 import type { StoredChange, StoreStatus } from '../../core/mirror-events.ts';
-import { type Registered, snapshotBytesOf } from '../../instance.ts';
+import { instanceSnapshotSizeBytes, type Registered } from '../../instance.ts';
 import { limits } from '../../limits.ts';
 import type { PutRequest, RemoveRequest, StoreEvent } from '../../store.ts';
 import type { Change } from '../../watch-frame.ts';
 import type { RedisConnection } from './connection.ts';
-import { redisKeyNames, type ScriptSettings } from './prologue.lua.ts';
+import { type LeaseScriptSettings, redisKeyNames } from './prologue.lua.ts';
 import { type RedisScript, redisScript, runRedisScript } from './script.ts';
 import { leaseScriptsFor, type ScriptName } from './scripts.lua.ts';
 
@@ -34,7 +34,7 @@ export interface LoadedInstanceList {
 
 export interface RedisLeasesOptions {
   readonly prefix: string;
-  readonly settings: ScriptSettings;
+  readonly settings: LeaseScriptSettings;
   /** Returns the name of the store's next epoch, in case this call begins one. */
   readonly newEpoch: () => string;
   readonly nowMs: () => number;
@@ -76,7 +76,7 @@ export class RedisLeases {
     const { service, leaseMs, sequence } = request;
     const instance = canonical(request.instance);
     const { id, incarnation } = instance;
-    const bytes = snapshotBytesOf(service, request.instance);
+    const bytes = instanceSnapshotSizeBytes(service, request.instance);
     const numbers = [leaseMs, sequence ?? '', bytes].map(String);
     const parts = [service, id, incarnation, ...numbers, JSON.stringify(instance)];
     const reply = await this.#run(connection, run, 'put', parts);

@@ -4,7 +4,7 @@ import type { RedisAddress } from './address.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisFailure, redisFailure } from './failures.ts';
 
-export interface RedisLinkOptions {
+export interface ReconnectingRedisOptions {
   readonly host: Host;
   readonly address: RedisAddress;
   /** Initialises a new connection. If it rejects, the connection is closed. */
@@ -14,15 +14,15 @@ export interface RedisLinkOptions {
 }
 
 /** Keeps one connection to Redis, and reconnects with backoff when it is lost. */
-export class RedisLink {
-  readonly #options: RedisLinkOptions;
+export class ReconnectingRedisClient {
+  readonly #options: ReconnectingRedisOptions;
   #connection: RedisConnection | undefined;
   #failure = new RedisFailure('The registry has not reached Redis yet: try again in a moment.');
   #failures = 0;
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(options: RedisLinkOptions) {
+  constructor(options: ReconnectingRedisOptions) {
     this.#options = options;
     void this.#connect();
   }

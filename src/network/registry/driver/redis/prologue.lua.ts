@@ -11,7 +11,7 @@ export const redisKeyNames = [
   'changes',
 ] as const;
 
-export interface ScriptSettings {
+export interface LeaseScriptSettings {
   readonly warmingMs: number;
   readonly historyMax: number;
   readonly massExpiryHoldMs: number;
@@ -44,7 +44,7 @@ local now = time[1] * 1000 + math.floor(time[2] / 1000)`;
  * changes, so revisions start again under the new epoch ARGV[2] and the remaining leases are kept. If keys
  * are missing (flushed or evicted), the whole state is reset.
  */
-export function scriptPrologue({ warmingMs, historyMax, clock }: ScriptSettings): string {
+export function leaseScriptPrologueLua({ warmingMs, historyMax, clock }: LeaseScriptSettings): string {
   return `
 local state, instances, leases, renewals, sequences, fences, changes = unpack(KEYS)
 ${clock}

@@ -1,5 +1,5 @@
 import { limits } from '../../limits.ts';
-import { type ScriptSettings, scriptPrologue } from './prologue.lua.ts';
+import { type LeaseScriptSettings, leaseScriptPrologueLua } from './prologue.lua.ts';
 
 /**
  * Extends the warm-up while instances register again late, as LeasesCore does. State written by an earlier
@@ -18,7 +18,7 @@ end
 `;
 
 /** ARGV from 3: service, id, incarnation, leaseMs, sequence or nothing, bytes, the instance as JSON. */
-const put = ({ warmingMs }: ScriptSettings): string => `
+const put = ({ warmingMs }: LeaseScriptSettings): string => `
 local service, id, incarnation, lease_ms = ARGV[3], ARGV[4], ARGV[5], tonumber(ARGV[6])
 local sequence, length, json = ARGV[7], tonumber(ARGV[8]), ARGV[9]
 local field = service .. '/' .. id
@@ -86,7 +86,7 @@ return word(1)
  * Ends the warm-up and drops expired leases. Its reply ends with any change of self-preservation (the
  * suspension of expiry when most leases expire together).
  */
-const tick = ({ massExpiryHoldMs, massExpiryRecoverMs }: ScriptSettings): string => `
+const tick = ({ massExpiryHoldMs, massExpiryRecoverMs }: LeaseScriptSettings): string => `
 if warm and clock >= warm then
   warm = nil
   redis.call('HDEL', state, 'warm')
@@ -121,7 +121,7 @@ return word(said, silent, total)
 
 const status = 'return word()';
 
-const load = ({ historyMax }: ScriptSettings): string => `
+const load = ({ historyMax }: LeaseScriptSettings): string => `
 return word(redis.call('HGETALL', instances),
   redis.call('XREVRANGE', changes, '+', '-', 'COUNT', ${historyMax}))
 `;
@@ -129,8 +129,8 @@ return word(redis.call('HGETALL', instances),
 export type ScriptName = 'put' | 'remove' | 'tick' | 'status' | 'load';
 
 /** The store's scripts, each self-contained. */
-export function leaseScriptsFor(settings: ScriptSettings): Readonly<Record<ScriptName, string>> {
-  const opening = scriptPrologue(settings);
+export function leaseScriptsFor(settings: LeaseScriptSettings): Readonly<Record<ScriptName, string>> {
+  const opening = leaseScriptPrologueLua(settings);
   return {
     put: opening + put(settings),
     remove: opening + remove,

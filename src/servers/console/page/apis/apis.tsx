@@ -2,20 +2,20 @@ import type { ServiceContract } from '../../contracts.ts';
 import { servicesReportingMetric } from '../../core/services.ts';
 import { useObservable } from '../live/cell.ts';
 import { liveSnapshot } from '../live/past.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { formatCount, formatDuration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { Table } from '../parts/table.tsx';
-import { SendRequest } from './send-request.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
+import { SendRequestForm } from './send-request.tsx';
 
 /** The metric prefixes of a service that has a typed API or events. */
-export const apiMetrics = ['api.', 'events.'];
+export const apiMetricPrefixes = ['api.', 'events.'];
 
 /** Each service's operations, the lag of its events, and its dead letters. */
 export function ApisScreen() {
   const services = servicesReportingMetric(
     Object.values(useObservable(liveSnapshot)?.tables.instances ?? {}),
-    ...apiMetrics,
+    ...apiMetricPrefixes,
   );
   return (
     <>
@@ -29,7 +29,7 @@ export function ApisScreen() {
 }
 
 function Contract({ service }: { readonly service: string }) {
-  const { data, trouble } = usePolledResponse<ServiceContract>(`/api/contracts/${service}`);
+  const { data, trouble } = usePolledConsoleFetch<ServiceContract>(`/api/contracts/${service}`);
   if (data === undefined)
     return trouble === undefined ? null : <EmptyState title={`${service}: ${trouble}`} />;
   const { operations = [], events: { log, consumers = [] } = {} } = data;
@@ -54,7 +54,7 @@ function Contract({ service }: { readonly service: string }) {
           summary ?? '–',
         ])}
       />
-      <SendRequest service={service} operations={operations} />
+      <SendRequestForm service={service} operations={operations} />
       {log !== undefined && (
         <Listing
           title={`${service}: events (${log.names.join(', ')}), ${formatCount(log.head)} published`}
@@ -101,7 +101,7 @@ function Listing({ title, columns, rows }: ListingProps) {
   return (
     <section className="replicas" data-numeric={columns.includes('Backlog') || undefined}>
       <h2>{title}</h2>
-      <Table columns={columns}>
+      <ScrollableTable columns={columns}>
         {rows.map(([first, ...rest]) => (
           <tr key={first}>
             <th scope="row">{first}</th>
@@ -110,7 +110,7 @@ function Listing({ title, columns, rows }: ListingProps) {
             ))}
           </tr>
         ))}
-      </Table>
+      </ScrollableTable>
     </section>
   );
 }

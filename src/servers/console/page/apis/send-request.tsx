@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { OperationSummary } from '../../../../application/api/index.ts';
 import type { ApiFormRequest, ApiFormResponse } from '../../sending.ts';
-import { requestConsole } from '../live/request.ts';
+import { fetchConsoleApi } from '../live/request.ts';
 import { Link } from '../parts/link.tsx';
 import { formFieldsOf, type InputFormField, inputFromForm, parseHeaderLines } from './fields.ts';
 
@@ -11,7 +11,7 @@ interface SendRequestProps {
 }
 
 /** A form, generated from an operation's input schema, that sends a request to the service. */
-export function SendRequest({ service, operations }: SendRequestProps) {
+export function SendRequestForm({ service, operations }: SendRequestProps) {
   const [name, setName] = useState<string>();
   const sendable = operations.filter((each) => each.request !== undefined);
   const operation = sendable.find((each) => each.name === name) ?? sendable[0];
@@ -43,7 +43,7 @@ function Form({ service, operation }: { readonly service: string; readonly opera
       user: String(data.get('user') ?? ''),
       headers: parseHeaderLines(String(data.get('headers'))),
     };
-    return requestConsole(`/api/contracts/${service}/${operation.name}`, body);
+    return fetchConsoleApi(`/api/contracts/${service}/${operation.name}`, body);
   };
   return (
     <>

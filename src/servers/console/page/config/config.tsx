@@ -1,18 +1,18 @@
 import { serviceNamesOf } from '../../core/services.ts';
-import type { EffectiveConfig } from '../../effective.ts';
+import type { EffectiveServiceConfig } from '../../effective.ts';
 import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs, useShownInstances } from '../live/past.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withQueryParameter } from '../place.ts';
+import { useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { GatewayRoutes } from './gateway-routes.tsx';
 import { SettingTables } from './setting-tables.tsx';
 
 /** Shows a service's effective settings, which of them differ from the defaults, and rejected changes. */
 export function ConfigScreen() {
   const services = serviceNamesOf(useShownInstances());
-  const given = useQuery().get('service');
+  const given = useUrlSearchParams().get('service');
   const chosen = given ?? (services.includes('gateway') ? 'gateway' : services[0]);
   const isPast = useObservable(displayedTimeMs) !== undefined;
   return (
@@ -47,7 +47,7 @@ export function ConfigScreen() {
 }
 
 function ServiceConfig({ service }: { readonly service: string }) {
-  const { data, trouble } = usePolledResponse<EffectiveConfig>(
+  const { data, trouble } = usePolledConsoleFetch<EffectiveServiceConfig>(
     `/api/config/${encodeURIComponent(service)}`,
   );
   if (data === undefined) return <EmptyState title={trouble ?? `Loading the settings of ${service}.`} />;

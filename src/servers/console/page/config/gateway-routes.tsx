@@ -1,6 +1,6 @@
 import type { GatewayState, RouteState } from '../../../gateway/state.ts';
 import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 import { type DiffLine, lineDiff } from './line-diff.ts';
 
 const columns = [
@@ -31,7 +31,7 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
       )}
       <section className="wide" aria-label="Active routes">
         <h2>Active routes</h2>
-        <Table className="routes" columns={columns}>
+        <ScrollableTable className="routes" columns={columns}>
           {routes.map((route) => (
             <tr key={`${route.name} ${route.service}`}>
               <th scope="row">{route.name}</th>
@@ -43,7 +43,7 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
               <td>{formatDuration(route.timeoutMs)}</td>
             </tr>
           ))}
-        </Table>
+        </ScrollableTable>
       </section>
     </>
   );

@@ -1,5 +1,5 @@
 import type { Setting, Settings } from '../../../../application/service/index.ts';
-import type { EffectiveConfig } from '../../effective.ts';
+import type { EffectiveServiceConfig } from '../../effective.ts';
 
 const groups: readonly (readonly [name: keyof Settings, title: string])[] = [
   ['own', 'Set by the config'],
@@ -16,7 +16,7 @@ interface Row {
   readonly byDefault: string | undefined;
 }
 
-export function SettingTables({ instances }: Pick<EffectiveConfig, 'instances'>) {
+export function SettingTables({ instances }: Pick<EffectiveServiceConfig, 'instances'>) {
   const reported = Object.entries(instances).flatMap(([instance, settings]) =>
     typeof settings === 'string' ? [] : [[instance, settings] as const],
   );

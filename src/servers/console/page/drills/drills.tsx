@@ -1,10 +1,10 @@
 import { useState } from 'react';
-import type { SystemList, SystemRow } from '../../../../operations/control/index.ts';
-import { postAction } from '../live/act.ts';
+import type { RunningSystemList, RunningSystemSummary } from '../../../../operations/control/index.ts';
+import { postConsoleAction } from '../live/act.ts';
 import { observableValue, useObservable } from '../live/cell.ts';
 import { liveSnapshot } from '../live/past.ts';
 import { drillEvents } from '../live/stream.ts';
-import { useResponse } from '../live/use-response.ts';
+import { useConsoleFetch } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { type DrillProgress, drillProgressOf } from './progress.ts';
 import { DrillProgressView } from './progress-view.tsx';
@@ -48,7 +48,7 @@ function StopButton() {
       disabled={isBusy}
       onClick={() => {
         setBusy(true);
-        void postAction('/api/drill/stop').finally(() => setBusy(false));
+        void postConsoleAction('/api/drill/stop').finally(() => setBusy(false));
       }}
     >
       {isBusy ? 'Recovering' : 'Stop and remove faults'}
@@ -60,16 +60,16 @@ function StopButton() {
 const chosenSystem = observableValue<string | undefined>(undefined);
 
 function Catalogue({ running }: { readonly running: DrillProgress | undefined }) {
-  const { data, trouble } = useResponse<SystemList>('/api/systems');
+  const { data, trouble } = useConsoleFetch<RunningSystemList>('/api/systems');
   const [starting, setStarting] = useState<string | undefined>();
   const chosen = useObservable(chosenSystem);
   if (trouble !== undefined) return <EmptyState title={trouble} />;
-  const systems: SystemRow[] = data?.systems.filter(({ drills }) => drills.length > 0) ?? [];
+  const systems: RunningSystemSummary[] = data?.systems.filter(({ drills }) => drills.length > 0) ?? [];
   const [mostDrilled] = systems.toSorted((a, b) => b.drills.length - a.drills.length);
   const system = systems.find(({ name }) => name === chosen) ?? mostDrilled;
   const run = (drill: string, on: string): void => {
     setStarting(drill);
-    void postAction('/api/drill', { drill, system: on }).finally(() => setStarting(undefined));
+    void postConsoleAction('/api/drill', { drill, system: on }).finally(() => setStarting(undefined));
   };
   return (
     <section className="catalogue" aria-label="Available drills">

@@ -1,11 +1,11 @@
 import type { DrillReportSummary } from '../../reports.ts';
-import { useResponse } from '../live/use-response.ts';
+import { useConsoleFetch } from '../live/use-response.ts';
 import { formatCount, formatDuration } from '../parts/format.ts';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 
 /** The last verdict of each drill. A change of `newestMs`, the time of the latest, reloads the list. */
 export function DrillReports({ newestMs }: { readonly newestMs: number }) {
-  const { data } = useResponse<{ readonly reports: readonly DrillReportSummary[] }>(
+  const { data } = useConsoleFetch<{ readonly reports: readonly DrillReportSummary[] }>(
     '/api/reports',
     newestMs,
   );
@@ -13,7 +13,7 @@ export function DrillReports({ newestMs }: { readonly newestMs: number }) {
   return (
     <section className="wide">
       <h2>Recent results</h2>
-      <Table columns={['Drill', 'Verdict', 'Operations', 'Errors', 'Longest stall', 'Time']}>
+      <ScrollableTable columns={['Drill', 'Verdict', 'Operations', 'Errors', 'Longest stall', 'Time']}>
         {data.reports.map(({ drill, system, startedAt, ok, operations, errors, longestStallMs }) => (
           <tr key={`${system} ${drill}`}>
             <th scope="row">
@@ -30,7 +30,7 @@ export function DrillReports({ newestMs }: { readonly newestMs: number }) {
             </td>
           </tr>
         ))}
-      </Table>
+      </ScrollableTable>
     </section>
   );
 }

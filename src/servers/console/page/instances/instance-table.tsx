@@ -1,6 +1,6 @@
 import { memo, useState } from 'react';
 import type { ProcessAction } from '../../../../operations/control/index.ts';
-import type { CallerWarning, InstanceRow } from '../../wire.ts';
+import type { CallerHealthWarning, InstanceRow } from '../../wire.ts';
 import { runProcessAction } from '../live/act.ts';
 import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs } from '../live/past.ts';
@@ -13,7 +13,7 @@ import {
   formatRate,
 } from '../parts/format.ts';
 import { HealthDot, healthLabel, instanceHealthOf } from '../parts/health.tsx';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 
 const columns = ['Instance', 'State', 'Requests/s', 'Errors', 'p99', 'In flight', 'CPU', 'Memory'];
 
@@ -28,11 +28,11 @@ export function InstanceTable({
   // Actions apply to the live state only.
   const isLive = useObservable(displayedTimeMs) === undefined;
   return (
-    <Table className="instances" columns={[...columns, isLive ? 'Actions' : '']}>
+    <ScrollableTable className="instances" columns={[...columns, isLive ? 'Actions' : '']}>
       {rows.map((row) => (
         <Row key={row.instance} row={row} isLive={isLive} atMs={roundedMs(row, atMs)} />
       ))}
-    </Table>
+    </ScrollableTable>
   );
 }
 
@@ -103,12 +103,12 @@ const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
  * Returns one line per distinct warning from callers:
  * `gateway ejected it: 5 failures in a row; probe in 4 s`.
  */
-function concernTexts(doubts: readonly CallerWarning[], atMs: number): string[] {
+function concernTexts(doubts: readonly CallerHealthWarning[], atMs: number): string[] {
   const alike = Map.groupBy(doubts, (doubt) => describeConcern(doubt, atMs));
   return [...alike].map(([text, by]) => `${by.map(({ caller }) => caller).join(', ')} ${text}`);
 }
 
-function describeConcern({ use, why, probeAtMs }: CallerWarning, atMs: number): string {
+function describeConcern({ use, why, probeAtMs }: CallerHealthWarning, atMs: number): string {
   const next =
     probeAtMs === null
       ? ''

@@ -2,13 +2,13 @@ import { useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withQueryParameter } from '../place.ts';
+import { useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { InstanceTable } from './instance-table.tsx';
 
 /** Lists all processes, those of one service, or the unhealthy ones. */
 export function InstancesScreen() {
   const shown = useDisplayedSnapshot();
-  const query = useQuery();
+  const query = useUrlSearchParams();
   const service = query.get('service');
   const only = query.get('only');
   const all = useShownInstances();

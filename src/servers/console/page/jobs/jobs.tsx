@@ -1,14 +1,14 @@
 import type { JobList } from '../../jobs.ts';
-import { postAction } from '../live/act.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import { postConsoleAction } from '../live/act.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { formatCount, formatDateAndTime, formatDuration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 
 /** The queues, schedules and dead letters of every service. */
 export function JobsScreen() {
-  const { data, trouble } = usePolledResponse<JobList>('/api/jobs');
+  const { data, trouble } = usePolledConsoleFetch<JobList>('/api/jobs');
   return (
     <>
       <Heading title="Jobs and schedules" />
@@ -30,11 +30,11 @@ export function JobsScreen() {
 type Status = JobList['services'][number];
 
 const act = (service: string, target: string, action: string, confirmation: string) => () =>
-  postAction(`/api/jobs/${encodeURIComponent(service)}/${target}/${action}`, {}, confirmation);
+  postConsoleAction(`/api/jobs/${encodeURIComponent(service)}/${target}/${action}`, {}, confirmation);
 
 function Queues({ service, queues }: Status) {
   return (
-    <Table
+    <ScrollableTable
       className="transactions"
       aria-label={`Queues of ${service}`}
       columns={['Name', 'Delayed', 'Due', 'Running', 'Retrying', 'Dead', 'Age', 'Next run']}
@@ -60,13 +60,13 @@ function Queues({ service, queues }: Status) {
           )}
         </tr>
       ))}
-    </Table>
+    </ScrollableTable>
   );
 }
 
 function DeadLetters({ service, deadLetters }: Status) {
   return (
-    <Table
+    <ScrollableTable
       className="transactions"
       aria-label={`Dead letters of ${service}`}
       columns={['Dead letter', 'Enqueued', 'Failures', 'Error', 'Actions']}
@@ -92,6 +92,6 @@ function DeadLetters({ service, deadLetters }: Status) {
           </td>
         </tr>
       ))}
-    </Table>
+    </ScrollableTable>
   );
 }

@@ -1,8 +1,8 @@
 import { applyDelta, hasInstanceStateChanged } from '../../core/difference.ts';
-import type { ConsoleTables, InstanceRow, RecentHistory, ServiceRow } from '../../wire.ts';
+import type { ConsoleTables, InstanceRow, RecentConsoleHistory, ServiceRow } from '../../wire.ts';
 import { limits } from '../limits.ts';
 import { observableValue, useObservable } from './cell.ts';
-import { requestConsole } from './request.ts';
+import { fetchConsoleApi } from './request.ts';
 
 export interface ConsoleSnapshot {
   readonly atMs: number;
@@ -48,11 +48,11 @@ export function freezeLiveSnapshot(live: ConsoleSnapshot): void {
 
 /** Loads the history from before the page was opened, or from while it was hidden. */
 export async function loadHistory(): Promise<void> {
-  backfillHistory(await requestConsole<Partial<RecentHistory>>('/api/past').catch(() => ({})));
+  backfillHistory(await fetchConsoleApi<Partial<RecentConsoleHistory>>('/api/past').catch(() => ({})));
 }
 
 /** Replaces the browser's history with the console server's, for the period that the server's covers. */
-export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<RecentHistory>): void {
+export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<RecentConsoleHistory>): void {
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
   const since = moments;
   const sinceMetrics = metrics;

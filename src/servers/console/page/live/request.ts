@@ -1,5 +1,5 @@
 /** Sends a request to the console server. Throws an Error with the message of an error response. */
-export async function requestConsole<Body>(path: string, body?: unknown): Promise<Body> {
+export async function fetchConsoleApi<Body>(path: string, body?: unknown): Promise<Body> {
   const post = {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

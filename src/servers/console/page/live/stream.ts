@@ -1,6 +1,6 @@
 import type { DrillEvent } from '../../../../operations/control/index.ts';
 import { applyDelta, emptyConsoleTables } from '../../core/difference.ts';
-import type { StreamEvents } from '../../wire.ts';
+import type { ConsoleStreamEvents } from '../../wire.ts';
 import { observableValue } from './cell.ts';
 import { type ConsoleSnapshot, liveSnapshot, loadHistory, recordSnapshot } from './past.ts';
 import { isPageVisible } from './seen.ts';
@@ -28,11 +28,11 @@ export function connectEventStream(): void {
 /** EventSource reconnects automatically. */
 function open(): EventSource {
   const source = new EventSource('/api/stream');
-  const on = <Name extends keyof StreamEvents>(
+  const on = <Name extends keyof ConsoleStreamEvents>(
     name: Name,
-    take: (data: StreamEvents[Name]) => void,
+    take: (data: ConsoleStreamEvents[Name]) => void,
   ): void => {
-    source.addEventListener(name, (event) => take(JSON.parse(event.data) as StreamEvents[Name]));
+    source.addEventListener(name, (event) => take(JSON.parse(event.data) as ConsoleStreamEvents[Name]));
   };
   on('tables', ({ atMs, tables }) => {
     // Before the first poll there is nothing to show.

@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'react';
 import { limits } from '../limits.ts';
-import { actionCount } from './act.ts';
+import { succeededActionCount } from './act.ts';
 import { useObservable } from './cell.ts';
-import { requestConsole } from './request.ts';
+import { fetchConsoleApi } from './request.ts';
 import { isPageVisible } from './seen.ts';
 
-export interface ResponseState<Body> {
+export interface FetchState<Body> {
   /** The last response, which is kept while the next is in flight. */
   readonly data?: Body;
   readonly trouble?: string | undefined;
@@ -13,16 +13,16 @@ export interface ResponseState<Body> {
 }
 
 /** Fetches a path from the console server, and again whenever the path or `again` changes. */
-export function useResponse<Body>(path: string, again?: unknown): ResponseState<Body> {
-  const [loaded, setLoaded] = useState<ResponseState<Body>>({ isLoading: true });
+export function useConsoleFetch<Body>(path: string, again?: unknown): FetchState<Body> {
+  const [loaded, setLoaded] = useState<FetchState<Body>>({ isLoading: true });
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change of `again` repeats the request.
   useEffect(() => {
     let isWanted = true;
-    const update = (change: Partial<ResponseState<Body>>): void => {
+    const update = (change: Partial<FetchState<Body>>): void => {
       if (isWanted) setLoaded((before) => ({ ...before, ...change }));
     };
     update({ isLoading: true });
-    requestConsole<Body>(path).then(
+    fetchConsoleApi<Body>(path).then(
       (data) => update({ data, trouble: undefined, isLoading: false }),
       (error: Error) => update({ trouble: error.message, isLoading: false }),
     );
@@ -34,7 +34,7 @@ export function useResponse<Body>(path: string, again?: unknown): ResponseState<
 }
 
 /** Fetches a path every few seconds while the page is visible, and after each action. */
-export function usePolledResponse<Body>(path: string, isPolling = true): ResponseState<Body> {
+export function usePolledConsoleFetch<Body>(path: string, isPolling = true): FetchState<Body> {
   const [polls, setPolls] = useState(0);
   useEffect(() => {
     if (!isPolling) return;
@@ -43,5 +43,5 @@ export function usePolledResponse<Body>(path: string, isPolling = true): Respons
     }, limits.pollMs);
     return () => clearInterval(timer);
   }, [isPolling]);
-  return useResponse(path, polls + useObservable(actionCount));
+  return useConsoleFetch(path, polls + useObservable(succeededActionCount));
 }

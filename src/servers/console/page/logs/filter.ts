@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 const filterNames = ['text', 'level', 'service', 'instance', 'trace'] as const;
 
 /** Returns the filters as parameters of a collector query. */
-export function collectorQueryOf(given: URLSearchParams): URLSearchParams {
+export function logCollectorQueryOf(given: URLSearchParams): URLSearchParams {
   return new URLSearchParams(
     filterNames.flatMap((name) => {
       const value = given.get(name);

@@ -1,7 +1,7 @@
 import { memo } from 'react';
 import { formatTimeOfDay } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
-import { sourceLabelOf } from '../parts/sender.ts';
+import { telemetrySourceLabelOf } from '../parts/sender.ts';
 import type { KeyedLogLine } from './use-lines.ts';
 
 interface LogListProps {
@@ -35,7 +35,7 @@ const LogLine = memo(
           <summary>
             <time>{`${formatTimeOfDay(timeMs)}.${String(Math.floor(timeMs) % 1_000).padStart(3, '0')}`}</time>
             <b>{level}</b>
-            <span className="who">{sourceLabelOf(line)}</span>
+            <span className="who">{telemetrySourceLabelOf(line)}</span>
             {/* The stack is shown below, with its line breaks. */}
             <code>{body.replace(/ stack="(?:[^"\\]|\\.)*"$/, '')}</code>
           </summary>

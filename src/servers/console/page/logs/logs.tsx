@@ -3,13 +3,13 @@ import type { LogCounts, ValueCounts } from '../../../collector/query/log-counts
 import { limits } from '../limits.ts';
 import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs } from '../live/past.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { formatCount } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { SearchBox } from '../parts/search-box.tsx';
-import { useQuery, withQueryParameter } from '../place.ts';
-import { collectorQueryOf, withTimeRange } from './filter.ts';
+import { useUrlSearchParams, withQueryParameter } from '../place.ts';
+import { logCollectorQueryOf, withTimeRange } from './filter.ts';
 import { LogHistogram } from './histogram.tsx';
 import { LogList } from './log-list.tsx';
 import { useLogLines } from './use-lines.ts';
@@ -19,10 +19,10 @@ export function LogsScreen() {
   const atMs = useObservable(displayedTimeMs);
   const [isFollowed, setFollowed] = useState(true);
   const isLive = isFollowed && atMs === undefined;
-  const filter = collectorQueryOf(useQuery());
+  const filter = logCollectorQueryOf(useUrlSearchParams());
   const range = withTimeRange(filter, atMs);
   const { lines, trouble, left, isLoading } = useLogLines(filter.toString(), range, isLive);
-  const counts = usePolledResponse<LogCounts>(`/api/telemetry/logs/counts?${range}`, isLive).data;
+  const counts = usePolledConsoleFetch<LogCounts>(`/api/telemetry/logs/counts?${range}`, isLive).data;
   const isNarrowed = filter.size > 0;
   return (
     <>
@@ -71,7 +71,7 @@ export function LogsScreen() {
 
 /** Lists the values of a filter with their counts. Each can be selected and cleared. */
 function Facet({ name, counted }: { readonly name: string; readonly counted: ValueCounts | undefined }) {
-  const chosen = useQuery().get(name);
+  const chosen = useUrlSearchParams().get(name);
   if (counted === undefined || counted.length === 0) return null;
   return (
     <section>

@@ -1,34 +1,34 @@
 import { useEffect, useRef, useState } from 'react';
-import type { FoundLog, LogPage } from '../../../collector/query/logs.ts';
+import type { LogPage, LogSearchHit } from '../../../collector/query/logs.ts';
 import type { LiveTailBatch } from '../../../collector/store/thread.ts';
 import { limits } from '../limits.ts';
 import { useObservable } from '../live/cell.ts';
 import { isPageVisible } from '../live/seen.ts';
-import { type ResponseState, useResponse } from '../live/use-response.ts';
+import { type FetchState, useConsoleFetch } from '../live/use-response.ts';
 
-export interface KeyedLogLine extends FoundLog {
+export interface KeyedLogLine extends LogSearchHit {
   /** Distinguishes lines with the same content. */
   readonly key: string;
 }
 
-export interface LoadedLogLines extends Omit<ResponseState<unknown>, 'data'> {
+export interface LoadedLogLines extends Omit<FetchState<unknown>, 'data'> {
   readonly lines: readonly KeyedLogLine[];
   /** How many lines were skipped because they arrived too fast. */
   readonly left: number;
 }
 
 let count = 0;
-const keyed = (record: FoundLog): KeyedLogLine => ({ ...record, key: String(++count) });
+const keyed = (record: LogSearchHit): KeyedLogLine => ({ ...record, key: String(++count) });
 /** Each source exports once a second, so lines arrive out of order. */
 const latestFirst = (lines: readonly KeyedLogLine[]): KeyedLogLine[] =>
   lines.toSorted((a, b) => b.timeMs - a.timeMs);
-const contentOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${instance} ${body}`;
+const contentOf = ({ timeMs, instance, body }: LogSearchHit): string => `${timeMs} ${instance} ${body}`;
 
 /** Returns the lines that match a filter, latest first, and adds new ones while following. */
 export function useLogLines(filter: string, range: string, isFollowed: boolean): LoadedLogLines {
   /** Counts how often the live tail was opened. Each time, the earlier lines have to be queried again. */
   const [tails, setTails] = useState(0);
-  const { data, trouble, isLoading } = useResponse<Pick<LogPage, 'records'>>(
+  const { data, trouble, isLoading } = useConsoleFetch<Pick<LogPage, 'records'>>(
     `/api/telemetry/logs?${range}&limit=${limits.logLines}`,
     tails,
   );

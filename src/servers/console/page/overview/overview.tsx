@@ -5,14 +5,14 @@ import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts'
 import { Gauge } from '../parts/gauge.tsx';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withQueryParameter } from '../place.ts';
+import { useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { EventList } from './events.tsx';
 import { ServiceTable } from './service-table.tsx';
 
 /** Shows rate, errors and latency, for all services or for one. */
 export function OverviewScreen() {
   const shown = useDisplayedSnapshot();
-  const chosen = useQuery().get('service') ?? '*';
+  const chosen = useUrlSearchParams().get('service') ?? '*';
   if (shown === undefined) {
     return (
       <>

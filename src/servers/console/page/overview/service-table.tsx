@@ -6,7 +6,7 @@ import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts'
 import { HealthDot, healthLabel, instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { sparklinePathOf } from '../parts/sparkline.ts';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 import { withQueryParameter } from '../place.ts';
 
 const columns = ['Service', 'Instances', 'Requests/s', 'Errors', 'p50', 'p99', 'Request rate trend'];
@@ -22,7 +22,7 @@ export function ServiceTable({
   const { tables, atMs } = shown;
   const instances = Object.values(tables.instances);
   return (
-    <Table className="services" columns={columns}>
+    <ScrollableTable className="services" columns={columns}>
       {userServicesOf(instances).map((service) => {
         const row = tables.services[service];
         return (
@@ -55,7 +55,7 @@ export function ServiceTable({
           </tr>
         );
       })}
-    </Table>
+    </ScrollableTable>
   );
 }
 

@@ -1,5 +1,5 @@
 import type { ComponentProps } from 'react';
-import { goTo } from '../place.ts';
+import { navigateToPath } from '../place.ts';
 
 /** A link inside the page. With a modifier key it opens as any other link does. */
 export function Link({
@@ -13,7 +13,7 @@ export function Link({
       onClick={(event) => {
         if (event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
         event.preventDefault();
-        goTo(to);
+        navigateToPath(to);
       }}
     />
   );

@@ -2,7 +2,7 @@ import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useState } 
 import { createPortal } from 'react-dom';
 import uPlot from 'uplot';
 import { formatTimeOfDay } from './format.ts';
-import { useSize } from './size.ts';
+import { useElementSize } from './size.ts';
 
 /** How a plot looks. It is read once. */
 export interface PlotStyle {
@@ -30,7 +30,7 @@ export interface PlotProps {
 
 /** Values over time, drawn by uPlot. */
 export function Plot({ look, timesMs, values, fromMs, toMs, height, children }: PlotProps) {
-  const [box, { width }] = useSize<HTMLDivElement>();
+  const [box, { width }] = useElementSize<HTMLDivElement>();
   const [plot, setPlot] = useState<uPlot>();
   const create = useEffectEvent(() => new uPlot(optionsOf(look), undefined, box.current ?? undefined));
   useEffect(() => {

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 import { limits } from '../limits.ts';
-import { goTo, useQuery, withQueryParameter } from '../place.ts';
+import { navigateToPath, useUrlSearchParams, withQueryParameter } from '../place.ts';
 
 interface SearchBoxProps {
   /** The URL parameter that holds the text. It is not trimmed, because a word may follow a trailing space. */
@@ -11,12 +11,15 @@ interface SearchBoxProps {
 
 /** A search box with debounced input. */
 export function SearchBox({ parameter, label, placeholder }: SearchBoxProps) {
-  const given = useQuery().get(parameter) ?? '';
+  const given = useUrlSearchParams().get(parameter) ?? '';
   const [text, setText] = useState(given);
   useEffect(() => setText(given), [given]);
   useEffect(() => {
     if (text === given) return;
-    const timer = setTimeout(() => goTo(withQueryParameter(parameter, text), true), limits.searchPauseMs);
+    const timer = setTimeout(
+      () => navigateToPath(withQueryParameter(parameter, text), true),
+      limits.searchPauseMs,
+    );
     return () => clearTimeout(timer);
   }, [parameter, text, given]);
   return (

@@ -1,13 +1,13 @@
 import { type RefObject, useLayoutEffect, useRef, useState } from 'react';
 
 /** An element's size, in pixels. */
-export interface Size {
+export interface ElementSize {
   readonly width: number;
   readonly height: number;
 }
 
 /** Tracks an element's size, so that drawings can be rendered without scaling their lines and text. */
-export function useSize<Element extends HTMLElement>(): [RefObject<Element | null>, Size] {
+export function useElementSize<Element extends HTMLElement>(): [RefObject<Element | null>, ElementSize] {
   const element = useRef<Element>(null);
   const [size, setSize] = useState({ width: 0, height: 0 });
   useLayoutEffect(() => {

@@ -5,7 +5,7 @@ interface TableProps extends ComponentProps<'table'> {
 }
 
 /** A table that scrolls sideways in a narrow window. Its children are the rows. */
-export function Table({ columns, children, ...others }: TableProps) {
+export function ScrollableTable({ columns, children, ...others }: TableProps) {
   return (
     <div className="wide">
       <table {...others}>

@@ -3,13 +3,13 @@ import { userServicesOf } from '../../core/services.ts';
 import { limits } from '../limits.ts';
 import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs, useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { withTimeRange } from '../logs/filter.ts';
 import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { Table } from '../parts/table.tsx';
-import { usePath, useQuery, withQueryParameter } from '../place.ts';
+import { ScrollableTable } from '../parts/table.tsx';
+import { usePath, useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { TraceView } from './trace.tsx';
 
 /** Lists the latest, failed or slow traces, or shows one. */
@@ -30,7 +30,7 @@ export function RequestsScreen() {
 const columns = ['Request', 'Services', 'Duration', 'Spans', 'Failed spans', 'Time'];
 
 function Latest() {
-  const given = useQuery();
+  const given = useUrlSearchParams();
   const [service, failed, error, slowerMs] = ['service', 'failed', 'error', 'durationMinMs'].map((name) =>
     given.get(name),
   );
@@ -47,7 +47,7 @@ function Latest() {
   if (slowerMs) filter.set('durationMinMs', slowerMs);
   const atMs = useObservable(displayedTimeMs);
   const path = `/api/telemetry/traces?${withTimeRange(filter, atMs)}`;
-  const { data, trouble, isLoading } = usePolledResponse<Pick<TracePage, 'traces'>>(
+  const { data, trouble, isLoading } = usePolledConsoleFetch<Pick<TracePage, 'traces'>>(
     path,
     atMs === undefined,
   );
@@ -71,7 +71,7 @@ function Latest() {
         </EmptyState>
       )}
       {traces.length > 0 && (
-        <Table className="traces" columns={columns}>
+        <ScrollableTable className="traces" columns={columns}>
           {traces.map((trace) => (
             <tr key={trace.traceId}>
               <th scope="row">
@@ -84,7 +84,7 @@ function Latest() {
               <td>{formatTimeOfDay(trace.startMs)}</td>
             </tr>
           ))}
-        </Table>
+        </ScrollableTable>
       )}
     </>
   );
@@ -92,7 +92,7 @@ function Latest() {
 
 /** A link that sets or clears a filter in the URL. */
 function Toggle({ name, label, value = 'true' }: { name: string; label: string; value?: string }) {
-  const isOn = !!useQuery().get(name);
+  const isOn = !!useUrlSearchParams().get(name);
   return (
     <Link to={withQueryParameter(name, isOn ? undefined : value)} aria-current={isOn || undefined}>
       {label}

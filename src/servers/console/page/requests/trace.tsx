@@ -5,9 +5,14 @@ import { useLogLines } from '../logs/use-lines.ts';
 import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { sourceLabelOf } from '../parts/sender.ts';
+import { telemetrySourceLabelOf } from '../parts/sender.ts';
 import { useTrace } from './use-trace.ts';
-import { curlCommandOf, describeInstanceChoice, type WaterfallRow, waterfallOf } from './waterfall.ts';
+import {
+  curlCommandOf,
+  describeInstanceChoice,
+  type TraceWaterfallRow,
+  traceWaterfallOf,
+} from './waterfall.ts';
 
 /** Shows one trace with all its spans, attempts and log lines. */
 export function TraceView({ traceId }: { readonly traceId: string }) {
@@ -23,7 +28,7 @@ export function TraceView({ traceId }: { readonly traceId: string }) {
       </>
     );
   }
-  const { rows, startMs, durationMs } = waterfallOf(data.spans);
+  const { rows, startMs, durationMs } = traceWaterfallOf(data.spans);
   const curl = curlCommandOf(data.spans, (instance) => instances[instance]?.port);
   return (
     <>
@@ -47,7 +52,7 @@ export function TraceView({ traceId }: { readonly traceId: string }) {
 /** The maximum indent in rem, which leaves space for the names of deep spans. */
 const indentMax = 16;
 
-function SpanRow({ span, depth, afterMs, traceMs }: WaterfallRow & { readonly traceMs: number }) {
+function SpanRow({ span, depth, afterMs, traceMs }: TraceWaterfallRow & { readonly traceMs: number }) {
   const { name, isError, statusText, kind } = span;
   const stack = span.fields['exception.stacktrace'];
   const choice = describeInstanceChoice(span);
@@ -55,7 +60,7 @@ function SpanRow({ span, depth, afterMs, traceMs }: WaterfallRow & { readonly tr
   return (
     <li data-bad={isError || undefined} data-kind={kind}>
       <div className="what" style={{ paddingLeft: `${Math.min(depth, indentMax)}rem` }}>
-        <b>{name}</b> <span className="where">{sourceLabelOf(span)}</span>
+        <b>{name}</b> <span className="where">{telemetrySourceLabelOf(span)}</span>
         {choice !== undefined && <small className="note">{choice}</small>}
         {isError && <small className="note wrong">{statusText || 'failed'}</small>}
       </div>

@@ -1,18 +1,18 @@
 import { useEffect, useState } from 'react';
-import type { FoundSpan } from '../../../collector/query/traces.ts';
+import type { SpanSearchHit } from '../../../collector/query/traces.ts';
 import { limits } from '../limits.ts';
-import { type ResponseState, useResponse } from '../live/use-response.ts';
+import { type FetchState, useConsoleFetch } from '../live/use-response.ts';
 
-type TraceResponse = { readonly spans: readonly FoundSpan[] };
+type TraceResponse = { readonly spans: readonly SpanSearchHit[] };
 
 /**
  * Loads the spans of a trace. Each service exports its spans about a second after they end, so the trace is
  * reloaded until then. `isGrowing` says whether more spans may still arrive.
  */
-export function useTrace(traceId: string): ResponseState<TraceResponse> & { readonly isGrowing: boolean } {
+export function useTrace(traceId: string): FetchState<TraceResponse> & { readonly isGrowing: boolean } {
   const [openedMs] = useState(Date.now);
   const [attempts, setAttempts] = useState(0);
-  const loaded = useResponse<TraceResponse>(`/api/telemetry/traces/${traceId}`, attempts);
+  const loaded = useConsoleFetch<TraceResponse>(`/api/telemetry/traces/${traceId}`, attempts);
   const { data, isLoading } = loaded;
   const lastMs = data === undefined ? openedMs : Math.max(...data.spans.map(endOf));
   const isGrowing = Date.now() - lastMs < limits.traceGrowsMs;
@@ -24,4 +24,4 @@ export function useTrace(traceId: string): ResponseState<TraceResponse> & { read
   return { ...loaded, isGrowing };
 }
 
-const endOf = ({ startMs, durationMs }: FoundSpan): number => startMs + durationMs;
+const endOf = ({ startMs, durationMs }: SpanSearchHit): number => startMs + durationMs;

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import type { FoundSpan } from '../../../collector/query/traces.ts';
-import { curlCommandOf, describeInstanceChoice, waterfallOf } from './waterfall.ts';
+import type { SpanSearchHit } from '../../../collector/query/traces.ts';
+import { curlCommandOf, describeInstanceChoice, traceWaterfallOf } from './waterfall.ts';
 
 const span = (
   spanId: string,
   parentId: string | undefined,
   startMs: number,
-  more: Partial<FoundSpan> = {},
+  more: Partial<SpanSearchHit> = {},
 ) =>
   ({
     spanId,
@@ -17,7 +17,7 @@ const span = (
     instance: 'a-1',
     fields: {},
     ...more,
-  }) as FoundSpan;
+  }) as SpanSearchHit;
 
 it('nests spans under their parents, and shows orphaned spans at the top level', () => {
   const spans = [
@@ -26,7 +26,7 @@ it('nests spans under their parents, and shows orphaned spans at the top level',
     span('b', 'a', 102),
     span('c', 'b', 130),
   ];
-  const { rows, startMs, durationMs } = waterfallOf(spans);
+  const { rows, startMs, durationMs } = traceWaterfallOf(spans);
   expect(rows.map(({ span: { spanId }, depth, afterMs }) => [spanId, depth, afterMs])).toEqual([
     ['a', 0, 0],
     ['b', 1, 2],
@@ -39,7 +39,7 @@ it('nests spans under their parents, and shows orphaned spans at the top level',
 it('shows every span of a very deep or cyclic trace', () => {
   const deep = Array.from({ length: 10_000 }, (_, depth) => span(`${depth}`, `${depth - 1}`, depth));
   const circle = [span('a', 'b', 0), span('b', 'a', 1), span('own', 'own', 2)];
-  const { rows } = waterfallOf([...deep, ...circle]);
+  const { rows } = traceWaterfallOf([...deep, ...circle]);
   expect(rows.slice(-4).map(({ span: { spanId }, depth }) => [spanId, depth])).toEqual([
     ['9999', 9_999],
     ['a', 0],

@@ -1,27 +1,27 @@
-import type { FoundSpan } from '../../../collector/query/traces.ts';
+import type { SpanSearchHit } from '../../../collector/query/traces.ts';
 
 /** A row of the waterfall: a span below its parent, ordered by start time. */
-export interface WaterfallRow {
-  readonly span: FoundSpan;
+export interface TraceWaterfallRow {
+  readonly span: SpanSearchHit;
   readonly depth: number;
   /** The offset from the start of the trace. */
   readonly afterMs: number;
 }
 
-export interface Waterfall {
-  readonly rows: readonly WaterfallRow[];
+export interface TraceWaterfall {
+  readonly rows: readonly TraceWaterfallRow[];
   readonly startMs: number;
   readonly durationMs: number;
 }
 
 /** Spans with a missing parent are placed at the top level, as is one span of each parent cycle. */
-export function waterfallOf(spans: readonly FoundSpan[]): Waterfall {
+export function traceWaterfallOf(spans: readonly SpanSearchHit[]): TraceWaterfall {
   const startMs = Math.min(...spans.map((span) => span.startMs));
   const endMs = Math.max(...spans.map((span) => span.startMs + span.durationMs));
   const ids = new Set(spans.map(({ spanId }) => spanId));
-  const isTop = ({ parentId }: FoundSpan): boolean => parentId === undefined || !ids.has(parentId);
+  const isTop = ({ parentId }: SpanSearchHit): boolean => parentId === undefined || !ids.has(parentId);
   const children = Map.groupBy(spans, ({ parentId }) => parentId);
-  const placed = new Map<FoundSpan, WaterfallRow>();
+  const placed = new Map<SpanSearchHit, TraceWaterfallRow>();
   for (const top of [...spans.filter(isTop), ...spans]) {
     // The traversal is iterative, because a trace may be thousands of spans deep.
     const waiting = [{ span: top, depth: 0 }];
@@ -37,7 +37,7 @@ export function waterfallOf(spans: readonly FoundSpan[]): Waterfall {
 }
 
 /** Describes how an attempt's instance was chosen: `attempt 2, to echo-a-1, chosen by p2c, skipped ...`. */
-export function describeInstanceChoice({ fields }: FoundSpan): string | undefined {
+export function describeInstanceChoice({ fields }: SpanSearchHit): string | undefined {
   const instance = fields['holdfast.instance'];
   if (instance === undefined) return undefined;
   const attempt = Number(fields['holdfast.attempt'] ?? 1);
@@ -55,7 +55,7 @@ export function describeInstanceChoice({ fields }: FoundSpan): string | undefine
  * pasted into a shell, and any sender of traces controls its parts.
  */
 export function curlCommandOf(
-  spans: readonly FoundSpan[],
+  spans: readonly SpanSearchHit[],
   portOf: (instance: string) => number | undefined,
 ): string | undefined {
   const first = spans.find((span) => span.kind === 'server' && span.fields['url.path'] !== undefined);

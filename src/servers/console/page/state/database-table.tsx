@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { snapshotsBetween } from '../live/past.ts';
 import { formatCount, formatDuration, formatPercent, formatRate } from '../parts/format.ts';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 import { databaseServersOf } from './databases.ts';
 import type { ReplicaGroupProps } from './replicas.ts';
 import { SlowestStatements } from './slowest-statements.tsx';
@@ -15,7 +15,7 @@ export function DatabaseTable({ service, replicas, shown }: ReplicaGroupProps) {
   return (
     <section className="replicas">
       <h2>{service}: database</h2>
-      <Table columns={['Server', 'Role', 'Lag', 'Bytes behind', 'Reads/s', 'Share of reads']}>
+      <ScrollableTable columns={['Server', 'Role', 'Lag', 'Bytes behind', 'Reads/s', 'Share of reads']}>
         {servers.map(({ name, roles, lagMs, lagBytes, reads }) => (
           <tr key={name}>
             <th scope="row">{name}</th>
@@ -28,7 +28,7 @@ export function DatabaseTable({ service, replicas, shown }: ReplicaGroupProps) {
             <td>{total === 0 ? '–' : formatPercent(reads / total)}</td>
           </tr>
         ))}
-      </Table>
+      </ScrollableTable>
       <SlowestStatements service={service} />
     </section>
   );

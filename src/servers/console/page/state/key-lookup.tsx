@@ -1,14 +1,14 @@
 import type { KeyVersion } from '../../../../storage/causal-store/index.ts';
 import type { KeyVersions } from '../../versions.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { formatTimeOfDay } from '../parts/format.ts';
 import { SearchBox } from '../parts/search-box.tsx';
-import { Table } from '../parts/table.tsx';
-import { useQuery } from '../place.ts';
+import { ScrollableTable } from '../parts/table.tsx';
+import { useUrlSearchParams } from '../place.ts';
 
 /** Shows each replica's current value for a key. */
 export function KeyLookup({ service }: { readonly service: string }) {
-  const key = useQuery().get('key') ?? '';
+  const key = useUrlSearchParams().get('key') ?? '';
   return (
     <div className="lookup">
       <div>
@@ -26,7 +26,7 @@ export function KeyLookup({ service }: { readonly service: string }) {
 
 function Versions({ service, name }: { readonly service: string; readonly name: string }) {
   const path = `/api/versions/${encodeURIComponent(service)}?key=${encodeURIComponent(name)}`;
-  const { data, trouble } = usePolledResponse<KeyVersions>(path);
+  const { data, trouble } = usePolledConsoleFetch<KeyVersions>(path);
   if (data === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
   const replicas = Object.entries(data.replicas);
   const versions = replicas.flatMap(([, replica]) =>
@@ -34,7 +34,7 @@ function Versions({ service, name }: { readonly service: string; readonly name: 
   );
   const [latest] = versions.toSorted((one, other) => other.writtenMs - one.writtenMs);
   return (
-    <Table className="versions" columns={['Replica', 'Value', 'Written', 'Version']}>
+    <ScrollableTable className="versions" columns={['Replica', 'Value', 'Written', 'Version']}>
       {replicas.map(([instance, replica]) => {
         const version = typeof replica === 'string' ? undefined : replica.version;
         const isOld = version !== undefined && latest !== undefined && nameOf(version) !== nameOf(latest);
@@ -47,7 +47,7 @@ function Versions({ service, name }: { readonly service: string; readonly name: 
           </tr>
         );
       })}
-    </Table>
+    </ScrollableTable>
   );
 }
 

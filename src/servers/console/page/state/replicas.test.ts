@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
 import type { InstanceRow } from '../../wire.ts';
-import { knownIncarnations, missingWriteCount, replicaGroupsOf, versionVectorOf } from './replicas.ts';
+import {
+  knownReplicaIncarnations,
+  missingWriteCount,
+  replicaGroupsOf,
+  versionVectorOf,
+} from './replicas.ts';
 
 const replica = (instance: string, protocol: Readonly<Record<string, number>>): InstanceRow =>
   ({ service: 'kvs', instance, protocol }) as unknown as InstanceRow;
@@ -27,7 +32,7 @@ it('keeps an unresponsive replica in its group', () => {
 it('orders writer incarnations by replica, with former replicas first', () => {
   const told = { 'store.applied a:2 i1': 1, 'store.applied a:1 i2': 1, 'store.applied a:3 i0': 1 };
   const replicas = [1, 2].map((port) => ({ ...replica(`kvs-${port}`, told), port }));
-  expect(knownIncarnations(replicas.map(versionVectorOf), replicas)).toEqual([
+  expect(knownReplicaIncarnations(replicas.map(versionVectorOf), replicas)).toEqual([
     'a:3 i0',
     'a:1 i2',
     'a:2 i1',

@@ -68,7 +68,7 @@ export const replicaNameOf = (incarnation: string, all: readonly InstanceRow[]):
   peerNameOf(incarnation.split(' ')[0] ?? '', all);
 
 /** Returns all incarnations that any replica knows, ordered by the replica that they belong to. */
-export function knownIncarnations(
+export function knownReplicaIncarnations(
   vectors: readonly VersionVector[],
   all: readonly InstanceRow[],
 ): string[] {

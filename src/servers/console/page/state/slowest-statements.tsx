@@ -1,8 +1,8 @@
 import { useState } from 'react';
-import type { StatementList } from '../../statements.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import type { SqlStatementTimings } from '../../statements.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { formatCount, formatDuration } from '../parts/format.ts';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 
 /** Lists a service's slowest SQL statements. The instances are queried only while the list is open. */
 export function SlowestStatements({ service }: { readonly service: string }) {
@@ -16,12 +16,12 @@ export function SlowestStatements({ service }: { readonly service: string }) {
 }
 
 function Statements({ service }: { readonly service: string }) {
-  const { data = [], trouble } = usePolledResponse<StatementList>(
+  const { data = [], trouble } = usePolledConsoleFetch<SqlStatementTimings>(
     `/api/statements/${encodeURIComponent(service)}`,
   );
   if (trouble !== undefined) return <p>{trouble}</p>;
   return (
-    <Table data-numeric columns={['Statement', 'Executions', 'Mean', 'Longest', 'Total']}>
+    <ScrollableTable data-numeric columns={['Statement', 'Executions', 'Mean', 'Longest', 'Total']}>
       {data.map(({ statement, ...times }) => (
         <tr key={statement}>
           <th scope="row">{statement}</th>
@@ -31,6 +31,6 @@ function Statements({ service }: { readonly service: string }) {
           <td>{formatDuration(times.totalMs)}</td>
         </tr>
       ))}
-    </Table>
+    </ScrollableTable>
   );
 }

@@ -13,7 +13,7 @@ import { Chart } from '../parts/chart.tsx';
 import { formatCount } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { HealthDot, instanceHealthOf } from '../parts/health.tsx';
-import { Table } from '../parts/table.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
 import { DatabaseTable } from './database-table.tsx';
 import { KeyLookup } from './key-lookup.tsx';
 import { metricByPeer, peerNameOf, type ReplicaGroupProps, replicaGroupsOf } from './replicas.ts';
@@ -133,7 +133,7 @@ interface ReplicaTableProps {
 
 function ReplicaTable({ replicas, atMs, columns }: ReplicaTableProps) {
   return (
-    <Table columns={['Replica', ...columns.map(([title]) => title)]}>
+    <ScrollableTable columns={['Replica', ...columns.map(([title]) => title)]}>
       {replicas.map((replica) => (
         <tr key={replica.instance}>
           <th scope="row">
@@ -144,6 +144,6 @@ function ReplicaTable({ replicas, atMs, columns }: ReplicaTableProps) {
           ))}
         </tr>
       ))}
-    </Table>
+    </ScrollableTable>
   );
 }

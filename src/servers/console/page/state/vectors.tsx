@@ -1,7 +1,7 @@
 import { snapshotsBetween } from '../live/past.ts';
 import { formatCount } from '../parts/format.ts';
 import {
-  knownIncarnations,
+  knownReplicaIncarnations,
   missingWriteCount,
   type ReplicaGroupProps,
   replicaNameOf,
@@ -24,7 +24,7 @@ const lookBackMs = 20_000;
 export function VersionVectorTable({ replicas, shown }: ReplicaGroupProps) {
   const before = snapshotsBetween(shown.atMs - lookBackMs, shown.atMs - inFlightMs).at(-1);
   const all = replicas.map(versionVectorOf);
-  const incarnations = knownIncarnations(all, replicas);
+  const incarnations = knownReplicaIncarnations(all, replicas);
   const earlier = replicas.map(({ instance }) => versionVectorOf(before?.tables.instances[instance]));
   if (incarnations.length === 0) return null;
   return (

@@ -1,8 +1,8 @@
 import type { Edge, EdgeProps } from '@xyflow/react';
 import { formatDuration, formatPercent, formatRate } from '../parts/format.ts';
-import type { PlacedEdge } from './layout.ts';
+import type { PositionedCallEdge } from './layout.ts';
 
-export type CallEdge = Edge & { readonly data: { readonly placed: PlacedEdge } };
+export type ServiceMapEdge = Edge & { readonly data: { readonly placed: PositionedCallEdge } };
 
 /** The horizontal length of an edge's curve. Its label sits on the level part that follows. */
 const bend = 56;
@@ -11,7 +11,7 @@ const bendBy = (down: number, width = bend): string =>
   `c${width * 0.7} 0 ${width * 0.3} ${down} ${width} ${down}`;
 
 /** An edge of the map. Its width shows the call rate, and its colour the error rate. */
-export function CallLine(props: EdgeProps<CallEdge>) {
+export function ServiceMapEdgeView(props: EdgeProps<ServiceMapEdge>) {
   const { sourceX: fromX, sourceY: fromY, targetX: toX, targetY, data } = props;
   const { edge, lowerBy, below } = data.placed;
   const toY = targetY + lowerBy;

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { must } from '../../../../foundation/std/index.ts';
-import type { CallEdgeRow, InstanceRow } from '../../wire.ts';
-import { layOutServiceMap, nodeWidth } from './layout.ts';
+import type { InstanceRow, ServiceCallTrafficRow } from '../../wire.ts';
+import { layOutServiceMap, serviceNodeWidthPx } from './layout.ts';
 
 const instances = (...services: string[]) =>
   services.map((service) => ({ service, instance: `${service}-1` }) as InstanceRow);
 const edges = (...pairs: string[]) =>
   pairs.map((pair) => {
     const [caller, service] = pair.split('>');
-    return { caller, service } as CallEdgeRow;
+    return { caller, service } as ServiceCallTrafficRow;
   });
 
 /** Returns the column and vertical position of each service. */
@@ -47,7 +47,7 @@ it("routes an edge that skips a column below that column's nodes", () => {
   const [, , past] = placed;
   const { x, y, height } = must(nodes[1], 'what stands between');
   expect(past?.below?.y).toBeGreaterThan(y + height);
-  expect(past?.below?.untilX).toBe(x + nodeWidth);
+  expect(past?.below?.untilX).toBe(x + serviceNodeWidthPx);
   expect(placed.filter(({ below }) => below !== undefined)).toHaveLength(1);
 });
 

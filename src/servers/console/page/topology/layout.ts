@@ -1,15 +1,15 @@
 import { serviceNamesOf } from '../../core/services.ts';
-import type { CallEdgeRow, InstanceRow } from '../../wire.ts';
+import type { InstanceRow, ServiceCallTrafficRow } from '../../wire.ts';
 
 /** The positions on the map, in pixels. Callers are to the left of the services they call. */
-export interface MapLayout {
-  readonly nodes: readonly PlacedNode[];
-  readonly edges: readonly PlacedEdge[];
+export interface ServiceMapLayout {
+  readonly nodes: readonly PositionedServiceNode[];
+  readonly edges: readonly PositionedCallEdge[];
   readonly width: number;
   readonly height: number;
 }
 
-export interface PlacedNode {
+export interface PositionedServiceNode {
   readonly service: string;
   readonly instances: readonly InstanceRow[];
   readonly x: number;
@@ -17,16 +17,16 @@ export interface PlacedNode {
   readonly height: number;
 }
 
-export interface PlacedEdge {
-  readonly edge: CallEdgeRow;
+export interface PositionedCallEdge {
+  readonly edge: ServiceCallTrafficRow;
   /** The vertical offset of this edge's end. Each edge has its own, so that labels do not overlap. */
   readonly lowerBy: number;
   /** Set for an edge that skips a column: it runs at `y`, below that column's nodes, until `untilX`. */
   readonly below?: { readonly y: number; readonly untilX: number } | undefined;
 }
 
-export const nodeWidth = 196;
-export const dotsPerRow = 12;
+export const serviceNodeWidthPx = 196;
+export const instanceDotsPerRow = 12;
 const portStep = 22;
 const rowGap = 18;
 const gapMax = 240;
@@ -38,18 +38,18 @@ const gapMin = 118;
  */
 export function layOutServiceMap(
   instances: readonly InstanceRow[],
-  edges: readonly CallEdgeRow[],
+  edges: readonly ServiceCallTrafficRow[],
   width: number,
-): MapLayout {
+): ServiceMapLayout {
   const services = serviceNamesOf(instances);
   const known = edges.filter(
     ({ caller, service }) => caller !== service && services.includes(caller) && services.includes(service),
   );
   const columns = columnsOf(services, known);
   const last = Math.max(1, ...columns.values());
-  const gap = Math.max(gapMin, Math.min(gapMax, (width - (last + 1) * nodeWidth) / last));
+  const gap = Math.max(gapMin, Math.min(gapMax, (width - (last + 1) * serviceNodeWidthPx) / last));
   const bottoms = new Map<number, number>();
-  const placed = new Map<string, PlacedNode>();
+  const placed = new Map<string, PositionedServiceNode>();
   let height = 0;
   for (const band of bandsOf(services, known)) {
     const top = height;
@@ -59,11 +59,11 @@ export function layOutServiceMap(
       const ports = known.filter((edge) => edge.service === service).length;
       const column = columns.get(service) ?? 0;
       const y = bottoms.get(column) ?? top;
-      const dotRows = Math.ceil(own.length / dotsPerRow);
+      const dotRows = Math.ceil(own.length / instanceDotsPerRow);
       const node = {
         service,
         instances: own,
-        x: column * (nodeWidth + gap),
+        x: column * (serviceNodeWidthPx + gap),
         y,
         height: Math.max(52 + dotRows * 16, 14 + ports * portStep),
       };
@@ -75,28 +75,31 @@ export function layOutServiceMap(
   return {
     nodes: [...placed.values()],
     edges: known.flatMap((edge) => placeEdge(edge, known, placed, gap)),
-    width: last * (nodeWidth + gap) + nodeWidth,
+    width: last * (serviceNodeWidthPx + gap) + serviceNodeWidthPx,
     height,
   };
 }
 
 function placeEdge(
-  edge: CallEdgeRow,
-  edges: readonly CallEdgeRow[],
-  nodes: ReadonlyMap<string, PlacedNode>,
+  edge: ServiceCallTrafficRow,
+  edges: readonly ServiceCallTrafficRow[],
+  nodes: ReadonlyMap<string, PositionedServiceNode>,
   gap: number,
-): PlacedEdge[] {
+): PositionedCallEdge[] {
   const from = nodes.get(edge.caller);
   const to = nodes.get(edge.service);
   if (from === undefined || to === undefined) return [];
   const port = edges.filter(({ service }) => service === edge.service).indexOf(edge);
-  const passes = to.x - from.x - nodeWidth > gap + 1;
+  const passes = to.x - from.x - serviceNodeWidthPx > gap + 1;
   const below = passes ? { y: to.y + to.height + rowGap / 2, untilX: to.x - gap } : undefined;
   return [{ edge, lowerBy: port * portStep, below }];
 }
 
 /** A service's column is the longest path from a service without callers. Cycles are cut where they close. */
-function columnsOf(services: readonly string[], edges: readonly CallEdgeRow[]): Map<string, number> {
+function columnsOf(
+  services: readonly string[],
+  edges: readonly ServiceCallTrafficRow[],
+): Map<string, number> {
   const columns = new Map<string, number>();
   const visit = (service: string, path: readonly string[]): number => {
     const known = columns.get(service);
@@ -114,7 +117,7 @@ function columnsOf(services: readonly string[], edges: readonly CallEdgeRow[]): 
   return columns;
 }
 
-function bandsOf(services: readonly string[], edges: readonly CallEdgeRow[]): string[][] {
+function bandsOf(services: readonly string[], edges: readonly ServiceCallTrafficRow[]): string[][] {
   const bands: string[][] = [];
   for (const service of services) {
     const others = edges.flatMap(({ caller, service: called }) =>

@@ -4,15 +4,15 @@ import { isPlatformServer } from '../../core/services.ts';
 import { limits } from '../limits.ts';
 import type { ConsoleSnapshot } from '../live/past.ts';
 import { instanceHealthOf } from '../parts/health.tsx';
-import { type Size, useSize } from '../parts/size.ts';
-import { type CallEdge, CallLine } from './call-edge.tsx';
-import { layOutServiceMap, nodeWidth } from './layout.ts';
-import { ServiceBox, type ServiceNode, serviceHealthOf } from './service-node.tsx';
+import { type ElementSize, useElementSize } from '../parts/size.ts';
+import { type ServiceMapEdge, ServiceMapEdgeView } from './call-edge.tsx';
+import { layOutServiceMap, serviceNodeWidthPx } from './layout.ts';
+import { type ServiceMapNode, ServiceMapNodeView, serviceHealthOf } from './service-node.tsx';
 
-const nodeTypes = { service: ServiceBox };
-const edgeTypes = { call: CallLine };
+const nodeTypes = { service: ServiceMapNodeView };
+const edgeTypes = { call: ServiceMapEdgeView };
 const colours = { well: 'var(--second)', hurt: 'var(--poor)', gone: 'var(--bad)' };
-const colourOf = ({ data }: ServiceNode): string => colours[serviceHealthOf(data)];
+const colourOf = ({ data }: ServiceMapNode): string => colours[serviceHealthOf(data)];
 
 /** Space for the outline of a node at the edge of the map. */
 const margin = 4;
@@ -37,7 +37,7 @@ interface ServiceMapProps {
 
 /** The service map. It fits its container, as far as it stays legible, until the user moves it. */
 export function ServiceMap({ shown, chosen }: ServiceMapProps) {
-  const [box, room] = useSize<HTMLDivElement>();
+  const [box, room] = useElementSize<HTMLDivElement>();
   const [moved, setMoved] = useState<Viewport>();
   const { nodes, edges, fittingZoom } = useMemo(() => graphOf(shown, chosen, room), [shown, chosen, room]);
   const nodeOf = (service: string | undefined) => nodes.find(({ id }) => id === service);
@@ -45,7 +45,7 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
   const viewport = moved ?? showing(nodeOf(chosen), fitted, room);
   const isLarger = viewport.zoom > fittingZoom;
   // Keeps the selected service in view when its instance panel shrinks the map.
-  const keepChosen = useEffectEvent((within: Size) =>
+  const keepChosen = useEffectEvent((within: ElementSize) =>
     setMoved(moved && showing(nodeOf(chosen), moved, within)),
   );
   useEffect(() => keepChosen(room), [room]);
@@ -79,7 +79,7 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
   );
 }
 
-function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, room: Size) {
+function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, room: ElementSize) {
   const width = room.width - 2 * margin;
   const height = room.height - 2 * margin;
   const calls = Object.values(tables.edges);
@@ -89,8 +89,8 @@ function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, 
   // Nodes are sorted so that the tab order is the reading order.
   const nodes = layout.nodes
     .toSorted((a, b) => a.y - b.y || a.x - b.x)
-    .map(({ service, instances, x, y, height }): ServiceNode => {
-      const size = { width: nodeWidth, height };
+    .map(({ service, instances, x, y, height }): ServiceMapNode => {
+      const size = { width: serviceNodeWidthPx, height };
       const data = {
         healths: instances.map((row) => ({ name: row.instance, health: instanceHealthOf(row, atMs) })),
         row: tables.services[service],
@@ -101,7 +101,7 @@ function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, 
       // disappear meanwhile.
       return { id: service, type: 'service', position: { x, y }, ...size, measured: size, data };
     });
-  const edges = layout.edges.map((placed): CallEdge => {
+  const edges = layout.edges.map((placed): ServiceMapEdge => {
     const { caller: source, service: target } = placed.edge;
     return { id: `${source}>${target}`, type: 'call', source, target, data: { placed } };
   });
@@ -111,10 +111,10 @@ function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, 
 }
 
 /** Returns the viewport, moved just enough to contain the node. */
-function showing(node: ServiceNode | undefined, viewport: Viewport, room: Size): Viewport {
+function showing(node: ServiceMapNode | undefined, viewport: Viewport, room: ElementSize): Viewport {
   if (node === undefined) return viewport;
   const { zoom } = viewport;
-  const along = (axis: 'x' | 'y', side: keyof Size): number => {
+  const along = (axis: 'x' | 'y', side: keyof ElementSize): number => {
     const [start, length = 0] = [node.position[axis], node[side]];
     return Math.max(
       margin - start * zoom,

@@ -1,28 +1,28 @@
 import { Handle, type Node, type NodeProps, Position } from '@xyflow/react';
-import type { CallEdgeRow, ServiceRow } from '../../wire.ts';
+import type { ServiceCallTrafficRow, ServiceRow } from '../../wire.ts';
 import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
 import { HealthDot, healthLabel, type InstanceHealth } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { withQueryParameter } from '../place.ts';
 
 /** A node of the map, whose id is the service name. */
-export type ServiceNode = Node<{
+export type ServiceMapNode = Node<{
   readonly healths: readonly { readonly name: string; readonly health: InstanceHealth }[];
   readonly row: ServiceRow | undefined;
   readonly isChosen: boolean;
-  readonly calls: readonly CallEdgeRow[];
+  readonly calls: readonly ServiceCallTrafficRow[];
 }>;
 
-const readyOf = ({ healths }: ServiceNode['data']): number =>
+const readyOf = ({ healths }: ServiceMapNode['data']): number =>
   healths.filter(({ health }) => health === 'ready').length;
 
-export function serviceHealthOf(data: ServiceNode['data']): 'well' | 'hurt' | 'gone' {
+export function serviceHealthOf(data: ServiceMapNode['data']): 'well' | 'hurt' | 'gone' {
   const ready = readyOf(data);
   return ready === data.healths.length ? 'well' : ready === 0 ? 'gone' : 'hurt';
 }
 
 /** A service on the map, with a dot for each instance. */
-export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
+export function ServiceMapNodeView({ id: service, data }: NodeProps<ServiceMapNode>) {
   const { healths, row, isChosen, calls } = data;
   return (
     <Link

@@ -4,13 +4,13 @@ import { useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { HealthDot, healthLabel, healthStates, instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { useQuery, withQueryParameter } from '../place.ts';
+import { useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { ServiceMap } from './service-map.tsx';
 
 /** The screen with the service map. */
 export function TopologyScreen() {
   const shown = useDisplayedSnapshot();
-  const chosen = useQuery().get('service') ?? undefined;
+  const chosen = useUrlSearchParams().get('service') ?? undefined;
   const atMs = shown?.atMs ?? 0;
   const instances = useShownInstances();
   const platform = instances.filter(isPlatformServer);

@@ -6,7 +6,7 @@ interface TreeProps {
   readonly service: string;
 }
 
-export const pathOfSaga = (service: string, id: string): string =>
+export const sagaPagePathOf = (service: string, id: string): string =>
   `/transactions?${new URLSearchParams({ service, id })}`;
 
 /** The progress of each step that has children, with some of them and their own children. */
@@ -34,7 +34,7 @@ function StepChildren(props: {
       <ul>
         {shown.map((child) => (
           <li key={child.id}>
-            <Link to={pathOfSaga(service, child.id)}>
+            <Link to={sagaPagePathOf(service, child.id)}>
               {child.name} #{child.parent?.position}
             </Link>{' '}
             {child.state}. {child.cause}

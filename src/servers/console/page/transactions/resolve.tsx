@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { postAction } from '../live/act.ts';
+import { postConsoleAction } from '../live/act.ts';
 
 export interface OperatorAction {
   readonly label: string;
@@ -11,7 +11,7 @@ export interface OperatorAction {
 export function ResolveTransactionForm({ choices }: { readonly choices: readonly OperatorAction[] }) {
   const [reason, setReason] = useState('');
   const act = async ({ path, body }: OperatorAction): Promise<void> => {
-    const response = await postAction(path, { ...body, reason }, 'The decision is recorded.');
+    const response = await postConsoleAction(path, { ...body, reason }, 'The decision is recorded.');
     if (response !== undefined) setReason('');
   };
   return (

@@ -1,14 +1,14 @@
 import { useState } from 'react';
 import type { TransactionDetails } from '../../../../application/transactions/index.ts';
 import type { ListedTransaction, TransactionList } from '../../transactions.ts';
-import { postAction } from '../live/act.ts';
-import { usePolledResponse } from '../live/use-response.ts';
+import { postConsoleAction } from '../live/act.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { formatDateAndTime } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { Table } from '../parts/table.tsx';
-import { goTo, useQuery, withQueryParameter } from '../place.ts';
-import { ChildSagaTree, pathOfSaga } from './children.tsx';
+import { ScrollableTable } from '../parts/table.tsx';
+import { navigateToPath, useUrlSearchParams, withQueryParameter } from '../place.ts';
+import { ChildSagaTree, sagaPagePathOf } from './children.tsx';
 import { ResolveTransactionForm } from './resolve.tsx';
 
 const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted', 'abandoned'];
@@ -20,11 +20,11 @@ const lockAgeMsMin = 3_000;
 
 /** The transactions of all coordinators, stuck ones first, and the steps of the chosen one. */
 export function TransactionsScreen() {
-  const query = useQuery();
+  const query = useUrlSearchParams();
   const state = query.get('state') ?? '';
   const id = query.get('id');
   const service = query.get('service');
-  const { data, trouble } = usePolledResponse<TransactionList>(
+  const { data, trouble } = usePolledConsoleFetch<TransactionList>(
     `/api/transactions?${new URLSearchParams({ state })}`,
   );
   return (
@@ -32,7 +32,10 @@ export function TransactionsScreen() {
       <Heading title="Transactions">
         <label>
           State{' '}
-          <select value={state} onChange={({ target }) => goTo(withQueryParameter('state', target.value))}>
+          <select
+            value={state}
+            onChange={({ target }) => navigateToPath(withQueryParameter('state', target.value))}
+          >
             <option value="">all</option>
             {states.map((each) => (
               <option key={each}>{each}</option>
@@ -83,10 +86,10 @@ function Held({ id, service, keyCount, sinceMs }: TransactionList['locks'][numbe
 }
 
 function List({ transactions }: Pick<TransactionList, 'transactions'>) {
-  const query = useQuery();
+  const query = useUrlSearchParams();
   const filter = query.get('state') ?? '';
   return (
-    <Table
+    <ScrollableTable
       className="transactions"
       aria-label="Transactions"
       columns={['Transaction', 'State', 'Kind', 'Coordinator', 'Started', 'Step']}
@@ -108,7 +111,7 @@ function List({ transactions }: Pick<TransactionList, 'transactions'>) {
           </td>
         </tr>
       ))}
-    </Table>
+    </ScrollableTable>
   );
 }
 
@@ -132,10 +135,10 @@ function Resolutions({ details, path }: { readonly details: TransactionDetails; 
 
 function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
   const path = `/api/transactions/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
-  const { data, trouble } = usePolledResponse<TransactionDetails>(path);
+  const { data, trouble } = usePolledConsoleFetch<TransactionDetails>(path);
   if (data === undefined) return trouble === undefined ? null : <EmptyState title={trouble} />;
   const { name, state, decision, cause, nextMs, traceId, mayCancel, mayRetry, steps } = data;
-  const act = (action: string, text: string) => () => postAction(`${path}/${action}`, {}, text);
+  const act = (action: string, text: string) => () => postConsoleAction(`${path}/${action}`, {}, text);
   return (
     <section className="transaction" aria-label="Selected transaction">
       <h2>
@@ -146,7 +149,7 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
         {state === 'stuck' && decision !== undefined && ` after the decision to ${decision}`}. {cause}{' '}
         {nextMs !== undefined && `Resumes at ${formatDateAndTime(nextMs)}. `}
         {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}{' '}
-        {data.parent !== undefined && <Link to={pathOfSaga(service, data.parent.id)}>View parent</Link>}
+        {data.parent !== undefined && <Link to={sagaPagePathOf(service, data.parent.id)}>View parent</Link>}
       </p>
       <p className="actions">
         <button type="button" disabled={!mayRetry} onClick={act('retry', `Retrying ${name}.`)}>
@@ -157,7 +160,7 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
         </button>
       </p>
       <Resolutions details={data} path={path} />
-      <Table
+      <ScrollableTable
         className="transactions"
         aria-label="Steps"
         columns={['Step', 'State', 'Attempts', 'Compensations', 'Last error']}
@@ -171,7 +174,7 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
             <td>{step.error ?? '–'}</td>
           </tr>
         ))}
-      </Table>
+      </ScrollableTable>
       <ChildSagaTree saga={data} service={service} />
     </section>
   );

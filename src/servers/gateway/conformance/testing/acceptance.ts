@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ConformanceCase, ExpectedOutcome } from './case.ts';
+import type { ConformanceCase, ExpectedHttpOutcome } from './case.ts';
 import { conformanceCases } from './cases/index.ts';
 import { knownDeviations, type ServerUnderTestKind } from './otherwise.ts';
-import { type ObservedOutcome, probe, type ServerUnderTest } from './probe.ts';
+import { type ObservedHttpOutcome, type ServerUnderTest, sendConformanceProbe } from './probe.ts';
 
 /** Sends the request of every conformance case to the server under test, and checks the outcome. */
-export function conformanceAcceptance(
+export function httpConformanceAcceptance(
   kind: ServerUnderTestKind,
   start: () => Promise<ServerUnderTest>,
 ): void {
@@ -20,7 +20,7 @@ export function conformanceAcceptance(
       'RFC %s: %s',
       async (_, _name, row) => {
         const expected = knownDeviations[kind].get(row.name)?.expected ?? row.expected;
-        const observed = await probe(subject, row.sent);
+        const observed = await sendConformanceProbe(subject, row.sent);
         expect(conformanceViolationsOf(row, expected, observed), JSON.stringify(observed)).toEqual([]);
       },
     );
@@ -30,8 +30,8 @@ export function conformanceAcceptance(
 /** Describes each way in which the observed outcome differs from the expected one. */
 export function conformanceViolationsOf(
   row: ConformanceCase,
-  expected: ExpectedOutcome,
-  observed: ObservedOutcome,
+  expected: ExpectedHttpOutcome,
+  observed: ObservedHttpOutcome,
 ): string[] {
   const { status, interim, next, heard } = observed;
   const [first = 0, ...more] = status;

@@ -1,5 +1,5 @@
 /** The expected outcome of a request. */
-export interface ExpectedOutcome {
+export interface ExpectedHttpOutcome {
   /** The allowed response statuses; more than one where the RFC leaves a choice. */
   readonly status: readonly number[];
   /** Whether the complete request may reach the upstream. A rejected request never does. */
@@ -14,38 +14,38 @@ export interface ConformanceCase {
   readonly rule: string;
   /** One character per byte. With several parts, each is sent after the previous one has been read. */
   readonly sent: string | readonly string[];
-  readonly expected: ExpectedOutcome;
+  readonly expected: ExpectedHttpOutcome;
   /** The body that the upstream must receive. */
   readonly heard?: string;
 }
 
-export const isForwarded: ExpectedOutcome = { status: [200], reaches: true, next: 'answered' };
-export const isForwardedThenClosed: ExpectedOutcome = { ...isForwarded, next: 'closed' };
-export const refusedWith = (...status: number[]): ExpectedOutcome => ({
+export const forwardedOutcome: ExpectedHttpOutcome = { status: [200], reaches: true, next: 'answered' };
+export const forwardedThenClosedOutcome: ExpectedHttpOutcome = { ...forwardedOutcome, next: 'closed' };
+export const rejectedOutcomeWithStatus = (...status: number[]): ExpectedHttpOutcome => ({
   status,
   reaches: false,
   next: 'closed',
 });
-export const refused: ExpectedOutcome = refusedWith(400);
+export const badRequestOutcome: ExpectedHttpOutcome = rejectedOutcomeWithStatus(400);
 
-export const probeHostLine = 'Host: probe';
+export const testHostHeaderLine = 'Host: probe';
 
 export const rawHttpHead = (...lines: readonly string[]): string => `${lines.join('\r\n')}\r\n\r\n`;
 
-export const get = (...fields: readonly string[]): string =>
-  rawHttpHead('GET /probe HTTP/1.1', probeHostLine, ...fields);
+export const rawGetRequest = (...fields: readonly string[]): string =>
+  rawHttpHead('GET /probe HTTP/1.1', testHostHeaderLine, ...fields);
 
 /** Builds a POST request with the body `hello`. */
 export const rawPostRequest = (...fields: readonly string[]): string =>
-  `${rawHttpHead('POST /probe HTTP/1.1', probeHostLine, ...fields)}hello`;
+  `${rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, ...fields)}hello`;
 
-export const chunked = (body: string): string =>
-  rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Transfer-Encoding: chunked') + body;
+export const rawChunkedRequest = (body: string): string =>
+  rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, 'Transfer-Encoding: chunked') + body;
 
 /** Builds cases that share a rule and an outcome, each from a name and its bytes. */
-export function casesWithRule(
+export function conformanceCasesForRfcRule(
   rule: string,
-  expected: ExpectedOutcome,
+  expected: ExpectedHttpOutcome,
   sent: Readonly<Record<string, string | readonly string[]>>,
 ): ConformanceCase[] {
   return Object.entries(sent).map(([name, sent]) => ({ name, rule, sent, expected }));

@@ -1,7 +1,7 @@
 import { conformanceCases } from './cases/index.ts';
 import { startGateway, startUpstream } from './gateway-subject.ts';
 import { startHaproxy, startNginx } from './peers.ts';
-import { type ObservedOutcome, probe } from './probe.ts';
+import { type ObservedHttpOutcome, sendConformanceProbe } from './probe.ts';
 
 /**
  * Sends every conformance case to the gateway, nginx and HAProxy, and prints the cases in which their
@@ -16,7 +16,7 @@ const groups: Readonly<Record<string, string[]>> = {
 };
 for (const { rule, name, sent } of conformanceCases) {
   const told: string[] = [];
-  for (const subject of subjects) told.push(inShort(await probe(subject, sent)));
+  for (const subject of subjects) told.push(inShort(await sendConformanceProbe(subject, sent)));
   const [gateway, nginx, haproxy] = told;
   const kinds = new Set(told).size;
   if (kinds === 1) continue;
@@ -31,7 +31,7 @@ for (const subject of subjects) await subject.stop();
 await upstream.stop();
 
 /** Summarises an outcome: whether the request reached the upstream, or else the status. */
-function inShort({ status, heard }: ObservedOutcome): string {
+function inShort({ status, heard }: ObservedHttpOutcome): string {
   const [first] = status;
   return heard.length > 0 ? 'passes it on' : String(first ?? 'closes');
 }

@@ -1,19 +1,19 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { MessageStream } from '../../../../network/http1/testing/index.ts';
+import { HttpMessageCollector } from '../../../../network/http1/testing/index.ts';
 
 /** The timeout for a server under test that neither responds nor closes the connection. */
 const waitMsMax = 5_000;
 /** A raw client connection. */
-export class ProbeConnection {
+export class RawHttpTestConnection {
   readonly socket: Socket;
-  readonly answers: MessageStream;
+  readonly answers: HttpMessageCollector;
   isClosed = false;
   #wake: () => void = () => {};
 
   private constructor(socket: Socket, methods: readonly string[]) {
     this.socket = socket;
-    this.answers = new MessageStream(methods);
+    this.answers = new HttpMessageCollector(methods);
     socket.on('data', (bytes: Buffer) => {
       this.answers.take(bytes);
       this.#wake();
@@ -29,10 +29,10 @@ export class ProbeConnection {
   }
 
   /** `methods` are those of the requests that will be sent. The last one applies to all further requests. */
-  static async open(port: number, methods: readonly string[]): Promise<ProbeConnection> {
+  static async open(port: number, methods: readonly string[]): Promise<RawHttpTestConnection> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     await once(socket, 'connect');
-    return new ProbeConnection(socket, methods);
+    return new RawHttpTestConnection(socket, methods);
   }
 
   /** The bodies of all whole responses. */

@@ -1,14 +1,20 @@
-import { type ExpectedOutcome, isForwarded, isForwardedThenClosed, refused, refusedWith } from './case.ts';
+import {
+  badRequestOutcome,
+  type ExpectedHttpOutcome,
+  forwardedOutcome,
+  forwardedThenClosedOutcome,
+  rejectedOutcomeWithStatus,
+} from './case.ts';
 
 export type ServerUnderTestKind = 'reader' | 'service' | 'gateway';
 
 export interface KnownDeviation {
-  readonly expected: ExpectedOutcome;
+  readonly expected: ExpectedHttpOutcome;
   readonly why: string;
 }
 
 const differences = (
-  ...groups: readonly (readonly [why: string, expected: ExpectedOutcome, names: readonly string[]])[]
+  ...groups: readonly (readonly [why: string, expected: ExpectedHttpOutcome, names: readonly string[]])[]
 ): ReadonlyMap<string, KnownDeviation> =>
   new Map(groups.flatMap(([why, expected, names]) => names.map((name) => [name, { expected, why }])));
 
@@ -19,7 +25,7 @@ const differences = (
 export const knownDeviations: Readonly<Record<ServerUnderTestKind, ReadonlyMap<string, KnownDeviation>>> = {
   reader: differences([
     'It only reads: which paths and methods there are is decided behind it.',
-    isForwarded,
+    forwardedOutcome,
     [
       ...['backslash in the path', 'NUL in the path, percent-encoded'],
       ...['path that hides where it leads', 'asterisk with OPTIONS', 'CONNECT'],
@@ -29,13 +35,13 @@ export const knownDeviations: Readonly<Record<ServerUnderTestKind, ReadonlyMap<s
   ]),
   gateway: differences([
     'It speaks HTTP/2 for gRPC, so its answer is none of HTTP/1.1.',
-    refusedWith(0),
+    rejectedOutcomeWithStatus(0),
     ['HTTP/2 with its preface'],
   ]),
   service: differences(
     [
       'The parser of node:http passes over it, and takes the same end of the request as everybody.',
-      isForwarded,
+      forwardedOutcome,
       [
         ...['two spaces behind the method', 'two spaces behind the target', 'behind an empty line of LF'],
         ...['fragment', 'Host in a trailer'],
@@ -43,17 +49,17 @@ export const knownDeviations: Readonly<Record<ServerUnderTestKind, ReadonlyMap<s
     ],
     [
       'The parser of node:http reads decimal digits. Only who passes them on must doubt them.',
-      isForwarded,
+      forwardedOutcome,
       ['length 005', 'length 00', 'length 010, which some take for 8'],
     ],
     [
       'The parser of node:http takes it; the connection is closed after its response.',
-      isForwardedThenClosed,
+      forwardedThenClosedOutcome,
       ['no version', 'HTTP/2.0 without its preface', 'chunked in HTTP/1.0'],
     ],
     [
       'It was read without doubt, so that the connection can go on.',
-      { ...refused, next: 'answered' },
+      { ...badRequestOutcome, next: 'answered' },
       [
         ...['no Host', 'Host twice', 'Host twice, the same', 'two hosts in one', 'Host with a user'],
         ...['Host with a path', 'Host with white space', 'Host with two ports', 'empty Host'],
@@ -62,21 +68,29 @@ export const knownDeviations: Readonly<Record<ServerUnderTestKind, ReadonlyMap<s
     ],
     [
       'It is a path that the service does not have.',
-      { ...refusedWith(404), next: 'answered' },
+      { ...rejectedOutcomeWithStatus(404), next: 'answered' },
       ['asterisk with GET', 'asterisk with OPTIONS'],
     ],
     [
       'It is a path like any other where none leads to another service.',
-      isForwarded,
+      forwardedOutcome,
       [...['backslash in the path', 'NUL in the path, percent-encoded'], 'path that hides where it leads'],
     ],
     [
       'It is a method that the path does not have.',
-      { ...refusedWith(405), next: 'answered' },
+      { ...rejectedOutcomeWithStatus(405), next: 'answered' },
       ['TRACE', 'TRACE with a secret', 'TRACE with a body'],
     ],
-    ['The parser of node:http knows 1.0 and 1.1 only.', refused, ['HTTP/9.9', 'HTTP/1.2, read as 1.1']],
-    ['A service takes keys and cookies that are longer.', isForwarded, ['a cookie of 64 KB']],
-    ['The parser of node:http has a status of its own for it.', refusedWith(413), ['extension of 64 KB']],
+    [
+      'The parser of node:http knows 1.0 and 1.1 only.',
+      badRequestOutcome,
+      ['HTTP/9.9', 'HTTP/1.2, read as 1.1'],
+    ],
+    ['A service takes keys and cookies that are longer.', forwardedOutcome, ['a cookie of 64 KB']],
+    [
+      'The parser of node:http has a status of its own for it.',
+      rejectedOutcomeWithStatus(413),
+      ['extension of 64 KB'],
+    ],
   ),
 };

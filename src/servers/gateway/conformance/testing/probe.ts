@@ -1,5 +1,5 @@
-import { get, probeHostLine, rawHttpHead } from './case.ts';
-import { ProbeConnection } from './connection.ts';
+import { rawGetRequest, rawHttpHead, testHostHeaderLine } from './case.ts';
+import { RawHttpTestConnection } from './connection.ts';
 
 /** A complete request as the upstream received it. */
 export interface ReceivedRequest {
@@ -18,7 +18,7 @@ export interface ServerUnderTest {
   stop(): Promise<void>;
 }
 
-export interface ObservedOutcome {
+export interface ObservedHttpOutcome {
   /** The statuses of all responses except that to the follow-up request. */
   readonly status: readonly number[];
   readonly interim: readonly number[];
@@ -33,21 +33,21 @@ let count = 0;
  * Sends a raw request and pipelines a second one, which must get its own response or none. With several
  * parts, each is sent after the previous one has been read.
  */
-export async function probe(
+export async function sendConformanceProbe(
   subject: ServerUnderTest,
   sent: string | readonly string[],
-): Promise<ObservedOutcome> {
+): Promise<ObservedHttpOutcome> {
   const heardBefore = subject.heard.length;
   const parts = typeof sent === 'string' ? [sent] : sent;
   const marker = `next-${++count}`;
   const isHead = parts.join('').startsWith('HEAD');
-  const connection = await ProbeConnection.open(subject.port, [isHead ? 'HEAD' : 'GET', 'GET']);
+  const connection = await RawHttpTestConnection.open(subject.port, [isHead ? 'HEAD' : 'GET', 'GET']);
   for (const part of parts.slice(0, -1)) {
     connection.socket.write(part, 'latin1');
     await sendBarrierRequest(subject);
     if (connection.answers.messages.length > 0) break;
   }
-  const following = rawHttpHead(`GET /probe/${marker} HTTP/1.1`, probeHostLine);
+  const following = rawHttpHead(`GET /probe/${marker} HTTP/1.1`, testHostHeaderLine);
   if (/^Connection: upgrade/im.test(parts.join(''))) {
     // Later bytes may belong to another protocol, so a client waits for the response first.
     connection.socket.write(`${parts.at(-1)}`, 'latin1');
@@ -75,8 +75,8 @@ export async function probe(
 /** Sends a request on another connection, whose response shows that the earlier input has been read. */
 export async function sendBarrierRequest(subject: ServerUnderTest): Promise<void> {
   const name = `other-${++count}`;
-  const other = await ProbeConnection.open(subject.port, ['GET']);
-  other.socket.write(get().replace('/probe', `/probe/${name}`));
+  const other = await RawHttpTestConnection.open(subject.port, ['GET']);
+  other.socket.write(rawGetRequest().replace('/probe', `/probe/${name}`));
   await other.until(() => other.answers.whole > 0);
   other.socket.destroy();
   const [answer] = other.answers.messages;

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { MessageStream, type ParsedHttpMessage } from '../../../../network/http1/testing/index.ts';
+import { HttpMessageCollector, type ParsedHttpMessage } from '../../../../network/http1/testing/index.ts';
 import type { ReceivedRequest, ServerUnderTest } from './probe.ts';
 
 const bodyBytesMax = 1024 * 1024;
@@ -9,7 +9,7 @@ const bodyBytesMax = 1024 * 1024;
  * Starts a server that consists of the HTTP parser alone. It responds with what it parsed, or with the parse
  * error.
  */
-export async function startReaderServer(): Promise<ServerUnderTest> {
+export async function startParserOnlyServer(): Promise<ServerUnderTest> {
   const heard: ReceivedRequest[] = [];
   const server = createServer((socket) => serve(socket, heard)).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -24,7 +24,7 @@ export async function startReaderServer(): Promise<ServerUnderTest> {
 }
 
 function serve(socket: Socket, heard: ReceivedRequest[]): void {
-  const stream = new MessageStream();
+  const stream = new HttpMessageCollector();
   let answered = 0;
   let isLast = false;
   const answer = (status: number, body: string, hasBody = true): void => {

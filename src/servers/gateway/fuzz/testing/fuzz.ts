@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Prng } from '../../../../foundation/std/index.ts';
-import { ProbeConnection } from '../../conformance/testing/connection.ts';
+import { RawHttpTestConnection } from '../../conformance/testing/connection.ts';
 import { gatewayProcess } from '../../testing/gateway-process.ts';
 
 /** A fuzzer that sends different traffic through the gateway for each seed. */
@@ -54,8 +54,8 @@ export async function runFuzz(fuzz: FuzzTarget, { seed, goesOn }: FuzzOptions): 
  * Sends another client's request over the most recently used upstream connection. It must get its own
  * response, whatever that connection carried before.
  */
-export async function expectMarker(port: number, name: string): Promise<void> {
-  const client = await ProbeConnection.open(port, ['GET']);
+export async function expectNoResponseDesync(port: number, name: string): Promise<void> {
+  const client = await RawHttpTestConnection.open(port, ['GET']);
   client.socket.write(`GET /up/${name} HTTP/1.1\r\nHost: a\r\n\r\n`);
   await client.until(() => client.answers.whole > 0);
   client.socket.destroy();
@@ -65,7 +65,7 @@ export async function expectMarker(port: number, name: string): Promise<void> {
   }
 }
 
-export function markerResponse(target: string): string {
+export function desyncCheckResponse(target: string): string {
   return `HTTP/1.1 200 OK\r\nContent-Length: ${target.length}\r\n\r\n${target}`;
 }
 

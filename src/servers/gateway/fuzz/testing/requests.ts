@@ -2,17 +2,17 @@ import { once } from 'node:events';
 import { createServer, METHODS, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Prng } from '../../../../foundation/std/index.ts';
-import { pick } from '../../../../foundation/std/testing/index.ts';
+import { pickRandomElement } from '../../../../foundation/std/testing/index.ts';
 import {
-  MessageStream,
-  mutatedMessages,
+  fuzzedHttpMessages,
+  HttpMessageCollector,
   mutateText,
   type ParsedHttpMessage,
 } from '../../../../network/http1/testing/index.ts';
 import { conformanceCases } from '../../conformance/testing/cases/index.ts';
-import { ProbeConnection } from '../../conformance/testing/connection.ts';
+import { RawHttpTestConnection } from '../../conformance/testing/connection.ts';
 import { normalisePath } from '../../core/path.ts';
-import { expectMarker, FuzzFailure, type FuzzTarget, writeInPieces } from './fuzz.ts';
+import { expectNoResponseDesync, FuzzFailure, type FuzzTarget, writeInPieces } from './fuzz.ts';
 
 interface ReceivedRequest {
   readonly method: string;
@@ -24,7 +24,7 @@ interface ReceivedRequest {
  * Fuzzes with mutated requests. Node's own parser reads what is forwarded and echoes it, which reveals
  * requests that the two parse differently, and misrouted responses.
  */
-export class RequestFuzz implements FuzzTarget {
+export class RequestFuzzer implements FuzzTarget {
   readonly #heard: ReceivedRequest[] = [];
   /** Requests that the upstream could not parse, which the gateway should never have forwarded. */
   readonly #unread: string[] = [];
@@ -51,8 +51,8 @@ export class RequestFuzz implements FuzzTarget {
     });
   }
 
-  static async start(): Promise<RequestFuzz> {
-    const fuzz = new RequestFuzz();
+  static async start(): Promise<RequestFuzzer> {
+    const fuzz = new RequestFuzzer();
     fuzz.#server.listen(0, '127.0.0.1');
     await once(fuzz.#server, 'listening');
     return fuzz;
@@ -71,12 +71,12 @@ export class RequestFuzz implements FuzzTarget {
     const prng = new Prng(seed);
     const marker = `GET /up/behind-${seed} HTTP/1.1\r\nHost: a\r\n\r\n`;
     const text = mutatedRequests(prng) + marker;
-    const sent = new MessageStream();
+    const sent = new HttpMessageCollector();
     sent.take(Buffer.from(text, 'latin1'));
     const whole = sent.messages.slice(0, sent.whole);
     this.#heard.length = 0;
 
-    const client = await ProbeConnection.open(
+    const client = await RawHttpTestConnection.open(
       gatewayPort,
       sent.messages.map(({ about }) => String(about.method)),
     );
@@ -87,7 +87,7 @@ export class RequestFuzz implements FuzzTarget {
     if (stays) await client.until(() => finalAnswers(client).length >= due);
     const answers = finalAnswers(client);
     client.socket.destroy();
-    await expectMarker(gatewayPort, `after-${seed}`);
+    await expectNoResponseDesync(gatewayPort, `after-${seed}`);
 
     const fault = (what: string): FuzzFailure =>
       new FuzzFailure(what, { sent: text, answers, heard: this.#heard });
@@ -114,12 +114,12 @@ export class RequestFuzz implements FuzzTarget {
 }
 
 function mutatedRequests(prng: Prng): string {
-  if (prng.chance(0.5)) return mutatedMessages(prng, 'requests', ['/up/1', '/up/2', '/up/3']);
-  const { sent } = pick(prng, conformanceCases);
+  if (prng.chance(0.5)) return fuzzedHttpMessages(prng, 'requests', ['/up/1', '/up/2', '/up/3']);
+  const { sent } = pickRandomElement(prng, conformanceCases);
   return mutateText(prng, typeof sent === 'string' ? sent : sent.join(''));
 }
 
-function finalAnswers({ answers }: ProbeConnection): ParsedHttpMessage[] {
+function finalAnswers({ answers }: RawHttpTestConnection): ParsedHttpMessage[] {
   return answers.messages.slice(0, answers.whole).filter(({ about }) => Number(about.status) >= 200);
 }
 

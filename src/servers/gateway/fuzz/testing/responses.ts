@@ -1,20 +1,20 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { Prng } from '../../../../foundation/std/index.ts';
-import { pick } from '../../../../foundation/std/testing/index.ts';
+import { pickRandomElement } from '../../../../foundation/std/testing/index.ts';
 import {
-  MessageStream,
-  mutatedMessages,
+  fuzzedHttpMessages,
+  HttpMessageCollector,
   type ParsedHttpMessage,
 } from '../../../../network/http1/testing/index.ts';
-import { ProbeConnection } from '../../conformance/testing/connection.ts';
-import { expectMarker, FuzzFailure, type FuzzTarget, markerResponse } from './fuzz.ts';
+import { RawHttpTestConnection } from '../../conformance/testing/connection.ts';
+import { desyncCheckResponse, expectNoResponseDesync, FuzzFailure, type FuzzTarget } from './fuzz.ts';
 
 /**
  * Fuzzes with mutated responses. The client gets an unambiguous response, an error or a cut-off, and no byte
  * ever becomes part of the response to another request.
  */
-export class ResponseFuzz implements FuzzTarget {
+export class ResponseFuzzer implements FuzzTarget {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #answer = Buffer.alloc(0);
@@ -25,8 +25,8 @@ export class ResponseFuzz implements FuzzTarget {
     this.#server = createServer((socket) => this.#serve(socket));
   }
 
-  static async start(): Promise<ResponseFuzz> {
-    const fuzz = new ResponseFuzz();
+  static async start(): Promise<ResponseFuzzer> {
+    const fuzz = new ResponseFuzzer();
     fuzz.#server.listen(0, '127.0.0.1');
     await once(fuzz.#server, 'listening');
     return fuzz;
@@ -43,17 +43,17 @@ export class ResponseFuzz implements FuzzTarget {
 
   async run(gatewayPort: number, seed: number): Promise<void> {
     const prng = new Prng(seed);
-    const text = mutatedMessages(prng, 'answers');
+    const text = fuzzedHttpMessages(prng, 'answers');
     // Most requests are POSTs, which are not retried, because retries are slow.
-    const method = pick(prng, ['POST', 'POST', 'POST', 'POST', 'POST', 'POST', 'HEAD', 'GET']);
+    const method = pickRandomElement(prng, ['POST', 'POST', 'POST', 'POST', 'POST', 'POST', 'HEAD', 'GET']);
     this.#answer = Buffer.from(text, 'latin1');
-    const said = new MessageStream([method]);
+    const said = new HttpMessageCollector([method]);
     said.take(this.#answer);
     const isFinal = ({ about }: ParsedHttpMessage): boolean => Number(about.status) >= 200;
     const first = said.messages.findIndex(isFinal);
     this.#hasEnd = first >= 0 && first < said.whole;
 
-    const client = await ProbeConnection.open(gatewayPort, [method, 'GET']);
+    const client = await RawHttpTestConnection.open(gatewayPort, [method, 'GET']);
     const behind = `behind-${seed}`;
     client.socket.write(
       `${method} /up/answer HTTP/1.1\r\nHost: a\r\n${method === 'POST' ? 'Content-Length: 0\r\n' : ''}\r\n` +
@@ -64,7 +64,7 @@ export class ResponseFuzz implements FuzzTarget {
     await client.until(() => answers().length === 2);
     const got = answers();
     client.socket.destroy();
-    await expectMarker(gatewayPort, `after-${seed}`);
+    await expectNoResponseDesync(gatewayPort, `after-${seed}`);
 
     const fault = (what: string): FuzzFailure => new FuzzFailure(what, { method, said: text, got });
     if (got.length < 2 && !client.isClosed) throw fault('an answer is missing');
@@ -89,7 +89,7 @@ export class ResponseFuzz implements FuzzTarget {
         const [, target = ''] = asked.split(' ', 2);
         asked = asked.slice(end + 4);
         if (target !== '/answer') {
-          socket.write(markerResponse(target));
+          socket.write(desyncCheckResponse(target));
         } else if (this.#hasEnd) {
           socket.write(this.#answer);
         } else {

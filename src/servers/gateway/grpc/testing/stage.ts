@@ -5,7 +5,7 @@ import { createCalls, fixedDiscovery, instanceAt } from '../../../../network/cal
 import { KeySet } from '../../../../network/identity/index.ts';
 import type { GatewayConfig, RouteTerms } from '../../../../operations/topology/index.ts';
 import { ActiveGatewayConfig } from '../../active-config.ts';
-import { gatewayDefaults, gatewayRules } from '../../config/index.ts';
+import { gatewayDefaults, resolveGatewayRules } from '../../config/index.ts';
 import { ConnectionPool } from '../../forward/pool.ts';
 import { createCrossWorkerState } from '../../workers/sharing.ts';
 import { forwardGrpc } from '../forward.ts';
@@ -57,7 +57,7 @@ export class GrpcGatewayFixture {
     const pool = new ConnectionPool(grpcTestHost.clock);
     const gateway = await startUnderTest({
       forwardGrpc({ log }) {
-        const rules = gatewayRules({ routes, ...config }, gatewayDefaults({}));
+        const rules = resolveGatewayRules({ routes, ...config }, gatewayDefaults({}));
         const activeConfig = new ActiveGatewayConfig(
           { host: grpcTestHost, calls, log, pool, keys, isLab: false, sharing },
           rules,

@@ -3,7 +3,7 @@ import * as http2 from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import { type GrpcCall, GrpcServer, grpcService, serverOptions } from '../../../../network/grpc/index.ts';
-import { textService } from '../../../../network/grpc/testing/index.ts';
+import { stringGrpcServiceDescriptor } from '../../../../network/grpc/testing/index.ts';
 
 export const grpcTestHost = nodeHost({ faultsAllowed: false });
 
@@ -13,7 +13,7 @@ export interface TextMessage {
 
 type Texts = AsyncIterable<TextMessage>;
 
-export const testGrpcService = textService('test.Subject', [
+export const testGrpcService = stringGrpcServiceDescriptor('test.Subject', [
   { name: 'Say' },
   { name: 'Gather', clientStreaming: true },
   { name: 'List', serverStreaming: true },
@@ -22,13 +22,13 @@ export const testGrpcService = textService('test.Subject', [
 
 /** The methods of the test service, as its typed client exposes them. */
 export interface TestServiceClient {
-  say(request: TextMessage, options?: SubjectOptions): Promise<TextMessage>;
-  gather(requests: Texts, options?: SubjectOptions): Promise<TextMessage>;
-  list(request: TextMessage, options?: SubjectOptions): Texts;
-  chat(requests: Texts, options?: SubjectOptions): Texts;
+  say(request: TextMessage, options?: TestGrpcCallOptions): Promise<TextMessage>;
+  gather(requests: Texts, options?: TestGrpcCallOptions): Promise<TextMessage>;
+  list(request: TextMessage, options?: TestGrpcCallOptions): Texts;
+  chat(requests: Texts, options?: TestGrpcCallOptions): Texts;
 }
 
-export interface SubjectOptions {
+export interface TestGrpcCallOptions {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   readonly headers?: Readonly<Record<string, string>>;

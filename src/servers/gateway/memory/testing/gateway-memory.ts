@@ -11,7 +11,7 @@ export interface MemoryUsage {
 }
 
 /** Runs a gateway in its own process, between clients and an upstream that the test controls. */
-export class GatewayMemory {
+export class GatewayMemoryFixture {
   readonly #gateway: ServiceProcess;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -23,7 +23,7 @@ export class GatewayMemory {
   }
 
   /** `serve` gets the connections of the upstream. */
-  static async start(serve: (socket: Socket) => void): Promise<GatewayMemory> {
+  static async start(serve: (socket: Socket) => void): Promise<GatewayMemoryFixture> {
     const server = createServer({ noDelay: true }, (socket) => {
       memory.#keep(socket);
       serve(socket);
@@ -38,7 +38,7 @@ export class GatewayMemory {
       defaults: { rateLimit: false, attemptTimeoutMs: 30_000 },
       services: { up: { inFlightMax: 1_024 } },
     });
-    const memory = new GatewayMemory(gateway, server);
+    const memory = new GatewayMemoryFixture(gateway, server);
     await gateway.start();
     return memory;
   }

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
+import { GatewayMemoryFixture, type MemoryUsage } from './gateway-memory.ts';
 
 /** The number of WebSockets that are opened concurrently. */
 const atOnce = 100;
@@ -13,7 +13,7 @@ const frame = Buffer.from([0x81, 2, 0x68, 0x69]);
 
 /** Holds idle WebSockets open, and checks at the end that each still works. */
 export async function measureIdleWebSockets(count: number): Promise<MemoryUsage> {
-  const memory = await GatewayMemory.start((socket) => {
+  const memory = await GatewayMemoryFixture.start((socket) => {
     socket.once('data', () => {
       socket.write(accept);
       socket.on('data', (bytes) => socket.write(bytes));
@@ -40,7 +40,7 @@ export async function measureIdleWebSockets(count: number): Promise<MemoryUsage>
   }
 }
 
-async function open(memory: GatewayMemory): Promise<Socket> {
+async function open(memory: GatewayMemoryFixture): Promise<Socket> {
   const socket = await memory.connect();
   socket.write(ask);
   const [answer] = (await once(socket, 'data')) as [Buffer];

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
+import { GatewayMemoryFixture, type MemoryUsage } from './gateway-memory.ts';
 
 const everyMs = 200;
 const begin = `GET /up HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(16 * 1024)}`;
@@ -9,7 +9,7 @@ const begin = `GET /up HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(16 * 1024)}`;
  * error response and be disconnected.
  */
 export async function measureSlowHeaders(count: number): Promise<MemoryUsage> {
-  const memory = await GatewayMemory.start((socket) => socket.destroy());
+  const memory = await GatewayMemoryFixture.start((socket) => socket.destroy());
   try {
     await memory.warmUp();
     await Promise.all(

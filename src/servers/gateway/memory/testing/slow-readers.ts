@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
+import { GatewayMemoryFixture, type MemoryUsage } from './gateway-memory.ts';
 
 const part = Buffer.alloc(64 * 1024, 'x');
 
@@ -12,7 +12,7 @@ export async function measureSlowReaders(options: {
   readonly parts: number;
 }): Promise<MemoryUsage> {
   const { clients, answerBytes, parts } = options;
-  const memory = await GatewayMemory.start((socket) => {
+  const memory = await GatewayMemoryFixture.start((socket) => {
     socket.on('data', () => sendAnswer(socket, answerBytes));
   });
   try {
@@ -42,7 +42,7 @@ export async function measureSlowReaders(options: {
   }
 }
 
-async function ask(memory: GatewayMemory): Promise<Socket> {
+async function ask(memory: GatewayMemoryFixture): Promise<Socket> {
   const socket = await memory.connect();
   socket.write('GET /up/large HTTP/1.1\r\nHost: a\r\n\r\n');
   const [answer] = (await once(socket, 'data')) as [Buffer];

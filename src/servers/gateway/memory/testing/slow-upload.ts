@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
+import { GatewayMemoryFixture, type MemoryUsage } from './gateway-memory.ts';
 
 const part = Buffer.alloc(256 * 1024, 'x');
 
@@ -10,7 +10,7 @@ export async function measureSlowUpload(options: {
   readonly bytesPerS: number;
 }): Promise<MemoryUsage> {
   const { bodyBytes, bytesPerS } = options;
-  const memory = await GatewayMemory.start((socket) => takeSlowly(socket, bodyBytes, bytesPerS));
+  const memory = await GatewayMemoryFixture.start((socket) => takeSlowly(socket, bodyBytes, bytesPerS));
   try {
     await memory.warmUp();
     const socket = await memory.connect();

@@ -22,7 +22,7 @@ export async function listedInstances(registry: RegistryUnderTest, service: stri
   return (await registry.ask('GET', `/v1/services/${service}`)).body.instances;
 }
 
-export function register(
+export function postRegistration(
   registry: RegistryUnderTest,
   body: unknown,
   headers: Record<string, string> = {},

@@ -4,7 +4,7 @@ export interface Closable {
 }
 
 /** Wraps tests so that each gets a fresh fixture, which is closed however the test ends. */
-export function testsWithFixture<Stage extends Closable>(
+export function createFixtureTestWrapper<Stage extends Closable>(
   make: () => Stage | Promise<Stage>,
 ): (play: (stage: Stage) => Promise<void>) => () => Promise<void> {
   return (play) => async () => {

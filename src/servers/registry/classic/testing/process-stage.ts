@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { ProbedServer } from './classic-under-test.ts';
-import { testsWithFixture } from './on-stage.ts';
+import { createFixtureTestWrapper } from './on-stage.ts';
 import { SpawnedRegistry } from './spawned-registry.ts';
 
 /** The processes of one test. Each test has its own, so that tests can run concurrently. */
@@ -36,4 +36,4 @@ export class ProcessFixture {
   }
 }
 
-export const testWithProcesses = testsWithFixture(() => new ProcessFixture());
+export const testWithProcesses = createFixtureTestWrapper(() => new ProcessFixture());

@@ -5,7 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../../../foundation/ports/index.ts';
 import type { TestPlace } from '../place.ts';
 import { askPostgres } from './local.ts';
-import { programFolder, runProgram, startProgram, stopProgram } from './programs.ts';
+import {
+  createPostgresTempFolder,
+  runPostgresProgram,
+  startPostgresProgram,
+  stopPostgresProgram,
+} from './programs.ts';
 
 export interface PostgresClusterOptions {
   /** Streaming replicas. A commit waits until one of them has received it. */
@@ -40,23 +45,27 @@ export class PostgresServer {
 
   async start(): Promise<void> {
     const args = ['-D', this.folder, '-p', String(this.port)];
-    this.#process = await startProgram('postgres', args, /ready to accept (read.only )?connections/);
+    this.#process = await startPostgresProgram(
+      'postgres',
+      args,
+      /ready to accept (read.only )?connections/,
+    );
   }
 
   /** Sends SIGKILL to the postmaster; its children exit when they notice. */
   kill(): Promise<void> {
-    return stopProgram(this.#process, 'SIGKILL');
+    return stopPostgresProgram(this.#process, 'SIGKILL');
   }
 
   /** Stops without a checkpoint, so that the next start runs crash recovery. */
   stop(): Promise<void> {
-    return stopProgram(this.#process, 'SIGQUIT');
+    return stopPostgresProgram(this.#process, 'SIGQUIT');
   }
 
   /** Makes this server a standby of `primary`, from a new base backup. */
   async cloneFrom(primary: PostgresServer): Promise<void> {
     await rm(this.folder, { recursive: true, force: true });
-    await runProgram('pg_basebackup', [
+    await runPostgresProgram('pg_basebackup', [
       '-d',
       primary.url,
       '-D',
@@ -95,7 +104,7 @@ export class PostgresCluster implements TestPlace {
   readonly #folder: string;
 
   static async start({ replicas, tablesFolder }: PostgresClusterOptions): Promise<PostgresCluster> {
-    const folder = await programFolder();
+    const folder = await createPostgresTempFolder();
     const primary = new PostgresServer(path.join(tablesFolder ?? folder, 'postgres'), await freePort());
     const others: PostgresServer[] = [];
     while (others.length < replicas) {
@@ -167,7 +176,7 @@ export class PostgresCluster implements TestPlace {
       'UTF8',
       '--no-sync',
     ];
-    await runProgram('initdb', initdb);
+    await runPostgresProgram('initdb', initdb);
     const settings = [
       "listen_addresses = '127.0.0.1'",
       "unix_socket_directories = ''",

@@ -2,14 +2,14 @@ import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { freePort } from '../../../../foundation/ports/index.ts';
 import type { TestPlace } from '../place.ts';
-import { programFolder, startProgram, stopProgram } from './programs.ts';
+import { createPostgresTempFolder, startPostgresProgram, stopPostgresProgram } from './programs.ts';
 
 /** Starts PgBouncer in front of a database. Apart from addresses and `settings`, it keeps its defaults. */
 export async function startPgBouncer(
   databaseUrl: string,
   settings: readonly string[] = [],
 ): Promise<TestPlace> {
-  const folder = await programFolder();
+  const folder = await createPostgresTempFolder();
   const port = await freePort();
   const url = new URL(databaseUrl);
   const config = path.join(folder, 'pgbouncer.ini');
@@ -24,13 +24,13 @@ export async function startPgBouncer(
     ...settings,
   ];
   await writeFile(config, `${lines.join('\n')}\n`);
-  const child = await startProgram('pgbouncer', [config], /process up/);
+  const child = await startPostgresProgram('pgbouncer', [config], /process up/);
   url.host = `127.0.0.1:${port}`;
   return {
     place: { url: url.href },
     env: { DATABASE_URL: url.href },
     async remove() {
-      await stopProgram(child, 'SIGKILL');
+      await stopPostgresProgram(child, 'SIGKILL');
       await rm(folder, { recursive: true, force: true });
     },
   };

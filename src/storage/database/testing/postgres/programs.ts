@@ -26,18 +26,18 @@ function locate(program: string): string {
 }
 
 /** Creates a temporary folder that the programs may write to. */
-export async function programFolder(): Promise<string> {
+export async function createPostgresTempFolder(): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-postgres-'));
   if (user !== undefined) await chown(folder, user.uid, user.gid);
   return folder;
 }
 
-export async function runProgram(program: string, args: readonly string[]): Promise<void> {
+export async function runPostgresProgram(program: string, args: readonly string[]): Promise<void> {
   await promisify(execFile)(locate(program), args, options);
 }
 
 /** Starts a server, and resolves when it logs a line that matches `ready`. */
-export async function startProgram(
+export async function startPostgresProgram(
   program: string,
   args: readonly string[],
   ready: RegExp,
@@ -60,7 +60,10 @@ export async function startProgram(
 }
 
 /** Resolves when the program and its children have exited. */
-export async function stopProgram(child: ChildProcess | undefined, signal: NodeJS.Signals): Promise<void> {
+export async function stopPostgresProgram(
+  child: ChildProcess | undefined,
+  signal: NodeJS.Signals,
+): Promise<void> {
   if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
   child.kill(signal);
   await once(child, 'close');

@@ -1,11 +1,11 @@
 import { ManualRaftNetwork } from '../core-network.ts';
-import { AnnotatedRun } from '../story.ts';
+import { RaftWalkthrough } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 export function linearizableReadExample(): string {
   const network = ManualRaftNetwork.ready(three);
-  const story = new AnnotatedRun(network, 'A read is confirmed by a heartbeat');
+  const story = new RaftWalkthrough(network, 'A read is confirmed by a heartbeat');
   story.elect('r3');
   network.propose('r3', 'x');
   story.settle();
@@ -35,7 +35,7 @@ export function linearizableReadExample(): string {
 
 export function clientRetryExample(): string {
   const network = ManualRaftNetwork.ready(three);
-  const story = new AnnotatedRun(network, 'A command that is proposed again takes effect once');
+  const story = new RaftWalkthrough(network, 'A command that is proposed again takes effect once');
   story.elect('r3');
   network.settle();
   story.say(

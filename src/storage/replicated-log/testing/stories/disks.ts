@@ -1,11 +1,11 @@
 import { ManualRaftNetwork } from '../core-network.ts';
-import { AnnotatedRun } from '../story.ts';
+import { RaftWalkthrough } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 export function wipedDiskExample(): string {
   const network = ManualRaftNetwork.ready(three);
-  const story = new AnnotatedRun(network, 'A replica with a new disk asks before it votes');
+  const story = new RaftWalkthrough(network, 'A replica with a new disk asks before it votes');
   story.elect('r3');
   network.cut('r1', 'r3');
   network.cut('r1', 'r2');
@@ -45,7 +45,7 @@ export function wipedDiskExample(): string {
 
 export function tornWritesExample(): string {
   const network = ManualRaftNetwork.ready(three);
-  const story = new AnnotatedRun(network, 'The power fails, and two of three journals have a torn end');
+  const story = new RaftWalkthrough(network, 'The power fails, and two of three journals have a torn end');
   story.elect('r3');
   network.propose('r3', 'x');
   story.settle();

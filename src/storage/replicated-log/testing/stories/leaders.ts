@@ -1,11 +1,11 @@
 import { ManualRaftNetwork } from '../core-network.ts';
-import { AnnotatedRun } from '../story.ts';
+import { RaftWalkthrough } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 export function preVoteExample(): string {
   const network = ManualRaftNetwork.ready(three);
-  const story = new AnnotatedRun(network, 'Who is cut off does not unseat a leader that others hear');
+  const story = new RaftWalkthrough(network, 'Who is cut off does not unseat a leader that others hear');
   story.elect('r3', true);
   story.settle();
   story.say(
@@ -32,7 +32,7 @@ export function leadershipTransferExample(): string {
   const begun = [{ kind: 'ballot', ballot: { term: 1, vote: undefined } }] as const;
   const options = { recallPatienceMs: 0, journals: { r1: begun, r2: begun, r3: begun } };
   const network = ManualRaftNetwork.ready(three, options, ['r1', 'r2']);
-  const story = new AnnotatedRun(
+  const story = new RaftWalkthrough(
     network,
     'The lead goes to the highest id, when it has kept up for a while',
   );
@@ -63,7 +63,7 @@ export function leadershipTransferExample(): string {
 
 export function learnerExample(): string {
   const network = ManualRaftNetwork.ready(three);
-  const story = new AnnotatedRun(network, 'A new member learns first, then votes');
+  const story = new RaftWalkthrough(network, 'A new member learns first, then votes');
   story.elect('r3');
   network.propose('r3', 'x');
   story.settle();

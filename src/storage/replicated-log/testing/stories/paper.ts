@@ -1,7 +1,7 @@
 import type { LogRecord } from '../../records.ts';
 import { ManualRaftNetwork } from '../core-network.ts';
 import { parseEntries } from '../entries.ts';
-import { AnnotatedRun } from '../story.ts';
+import { RaftWalkthrough } from '../story.ts';
 
 /** Returns a journal with this current term and log. */
 function journal(term: number, log: string): readonly LogRecord[] {
@@ -32,7 +32,7 @@ export function raftFigure7Example(): string {
     leader: journal(7, '1 1 1 4 4 5 5 6 6 6'),
   };
   const network = ManualRaftNetwork.ready(Object.keys(journals), { journals });
-  const story = new AnnotatedRun(network, 'A leader brings every log in line (Raft, figure 7)');
+  const story = new RaftWalkthrough(network, 'A leader brings every log in line (Raft, figure 7)');
   story.say(
     'The logs of figure 7 in the Raft paper, as they would stand in journals. Each number is an entry:',
     'the term in which a leader has made it. 6/10 is the entry of term 6 at index 10. What stands before',
@@ -76,7 +76,7 @@ function untilCounted(): ManualRaftNetwork {
 }
 
 export function raftFigure8Example(): string {
-  const story = new AnnotatedRun(
+  const story = new RaftWalkthrough(
     untilCounted(),
     'An entry of an old term is not committed by counting (Raft, figure 8)',
   );

@@ -13,8 +13,8 @@ export interface DecodedOperation {
 }
 
 /** The values of `source` for a read that saw no write. */
-export const initialStateSource = -1;
-export const unreportedDelete = -2;
+export const readFromInitialState = -1;
+export const readFromUnreportedDelete = -2;
 
 export interface DecodedHistory {
   readonly operations: readonly DecodedOperation[];
@@ -30,10 +30,10 @@ export function decodeHistory(history: CausalHistory): DecodedHistory {
   const operations = [...columns.code.keys()].map((index) => operationOf(columns, index));
   const source = operations.map(({ type }, index) => {
     const mark = elementAt(columns.mark, index);
-    return type !== 'read' || mark < 0 ? unreportedDelete : elementAt(columns.writer, mark);
+    return type !== 'read' || mark < 0 ? readFromUnreportedDelete : elementAt(columns.writer, mark);
   });
   const isWellFormed = operations.every((operation, index) => {
-    if (operation.type !== 'read' || source[index] === unreportedDelete) return true;
+    if (operation.type !== 'read' || source[index] === readFromUnreportedDelete) return true;
     const write = operations[source[index] as number];
     const wanted = elementAt(columns.code, index) === operationCodes.get ? 'put' : 'delete';
     return write?.type === wanted && write.key === operation.key;
@@ -74,7 +74,7 @@ function hasEqualFinals({ session, key, code: kinds, mark }: HistoryColumns): bo
   return [...session.keys()].every((index) => {
     if (elementAt(session, index) >= 0) return true;
     const value =
-      elementAt(kinds, index) === operationCodes.get ? elementAt(mark, index) : initialStateSource;
+      elementAt(kinds, index) === operationCodes.get ? elementAt(mark, index) : readFromInitialState;
     const other = held.get(elementAt(key, index)) ?? value;
     held.set(elementAt(key, index), other);
     return other === value;

@@ -1,6 +1,6 @@
 import { must } from '../../../../foundation/std/index.ts';
 import type { ViolationKind } from '../kind.ts';
-import { type DecodedHistory, decodeHistory, unreportedDelete } from './decoded.ts';
+import { type DecodedHistory, decodeHistory, readFromUnreportedDelete } from './decoded.ts';
 import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 import { happensBefore } from './reference.ts';
 import type { BinaryRelation } from './relation.ts';
@@ -33,7 +33,8 @@ export class SessionGuarantees {
     if (!this.isAcyclic()) return undefined;
     const found = new Set<ViolationKind>();
     for (const [read, broken] of this.brokenReads()) {
-      if (this.#decoded.source[read] === unreportedDelete && this.#isEverDeleted(read)) return undefined;
+      if (this.#decoded.source[read] === readFromUnreportedDelete && this.#isEverDeleted(read))
+        return undefined;
       for (const kind of broken) found.add(kind);
     }
     return found;
@@ -49,13 +50,13 @@ export class SessionGuarantees {
     }
   }
 
-  /** The guarantees that a read would violate had it seen this write, or `unreportedDelete`. */
+  /** The guarantees that a read would violate had it seen this write, or `readFromUnreportedDelete`. */
   brokenBy(read: number, seen: number): ReadonlySet<ViolationKind> {
     const found = new Set<ViolationKind>();
     for (const [write, { type, key }] of this.#decoded.operations.entries()) {
       if (type === 'read' || key !== this.#decoded.operations[read]?.key || !this.#isBefore(write, read))
         continue;
-      if (seen === unreportedDelete || this.#past.has(seen, write))
+      if (seen === readFromUnreportedDelete || this.#past.has(seen, write))
         found.add(this.#guarantee(read, seen, write));
     }
     return found;
@@ -78,7 +79,7 @@ export class SessionGuarantees {
       return 'resurrected-value';
     if (this.#recorded[read]?.isFinal === true) return 'stale-final';
     if (this.#before(read).includes(write)) return 'read-your-writes';
-    const seenBefore = this.#before(read).map((each) => source[each] ?? unreportedDelete);
+    const seenBefore = this.#before(read).map((each) => source[each] ?? readFromUnreportedDelete);
     if (seenBefore.includes(write)) return 'monotonic-reads';
     if (seenBefore.some((other) => this.#before(other).includes(write))) return 'monotonic-writes';
     const isFollowed = seenBefore.some((other) =>

@@ -2,7 +2,7 @@ import { must, Prng } from '../../../../foundation/std/index.ts';
 import type { CausalOperation } from '../history.ts';
 import type { RecordedOperation } from './recorded.ts';
 
-export interface ModelStoreOptions {
+export interface CausalStoreModelOptions {
   readonly seed: number;
   readonly sessions: number;
   readonly replicas: number;
@@ -51,8 +51,8 @@ interface Client {
  * replica to replica in a token. A write without a response takes effect at once, later or never, and is not
  * in its client's token. The same seed gives the same history.
  */
-export class ModelStore {
-  readonly #options: ModelStoreOptions;
+export class CausalStoreModel {
+  readonly #options: CausalStoreModelOptions;
   readonly #prng: Prng;
   readonly #replicas: readonly Replica[];
   readonly #clients: readonly Client[];
@@ -60,7 +60,7 @@ export class ModelStore {
   readonly #late: (() => void)[] = [];
   #marks = 0;
 
-  constructor(options: ModelStoreOptions) {
+  constructor(options: CausalStoreModelOptions) {
     this.#options = options;
     this.#prng = new Prng(options.seed);
     const zeros = (): number[] => new Array<number>(options.replicas).fill(0);

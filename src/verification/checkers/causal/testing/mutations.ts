@@ -1,6 +1,6 @@
 import type { CausalOperation } from '../history.ts';
 import type { ViolationKind } from '../kind.ts';
-import { unreportedDelete } from './decoded.ts';
+import { readFromUnreportedDelete } from './decoded.ts';
 import { SessionGuarantees } from './guarantees.ts';
 import type { RecordedOperation } from './recorded.ts';
 
@@ -51,7 +51,7 @@ function lost(name: string, kind: ViolationKind): CausalHistoryMutation {
         operations.some(({ operation }) => operation.type === 'delete' && operation.key === key);
       for (const read of readsOf(operations)) {
         const key = operations[read]?.operation.key ?? '';
-        if (!isDeleted(key) && isOnly(guarantees.brokenBy(read, unreportedDelete), kind)) {
+        if (!isDeleted(key) && isOnly(guarantees.brokenBy(read, readFromUnreportedDelete), kind)) {
           yield replaced(operations, read, { type: 'absent', key });
         }
       }

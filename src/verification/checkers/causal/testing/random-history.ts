@@ -1,6 +1,6 @@
 import { must, Prng } from '../../../../foundation/std/index.ts';
 import type { CausalHistory, CausalOperation } from '../history.ts';
-import { ModelStore } from './model-store.ts';
+import { CausalStoreModel } from './model-store.ts';
 import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 
 /** A history of the model store, short by default and usually mutated. */
@@ -8,7 +8,7 @@ export function randomHistory(seed: number, operationsMax = 14): CausalHistory {
   const prng = new Prng(seed);
   const keys = 1 + prng.below(3);
   const replicas = 1 + prng.below(3);
-  const store = new ModelStore({
+  const store = new CausalStoreModel({
     seed: prng.u32(),
     sessions: 1 + prng.below(4),
     replicas,

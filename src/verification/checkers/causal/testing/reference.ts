@@ -3,8 +3,8 @@ import {
   type DecodedHistory,
   type DecodedOperation,
   decodeHistory,
-  initialStateSource,
-  unreportedDelete,
+  readFromInitialState,
+  readFromUnreportedDelete,
 } from './decoded.ts';
 import { BinaryRelation } from './relation.ts';
 
@@ -15,7 +15,7 @@ import { BinaryRelation } from './relation.ts';
  */
 
 /** Whether the history is causally consistent for some choice of the deletes that its empty reads saw. */
-export function isCausal(history: CausalHistory): boolean {
+export function isCausallyConsistent(history: CausalHistory): boolean {
   const { operations, source, isWellFormed } = decodeHistory(history);
   const tryFrom = (first: number, chosen: readonly number[]): boolean => {
     // Prune the search: if the history is already inconsistent, no choice for the remaining reads can repair
@@ -25,7 +25,7 @@ export function isCausal(history: CausalHistory): boolean {
       (each) => each >= first && isUntold({ operations, source: chosen }, each),
     );
     if (read === undefined) return true;
-    const choices = [initialStateSource, ...deletesOf(operations, read)];
+    const choices = [readFromInitialState, ...deletesOf(operations, read)];
     return choices.some((choice) => tryFrom(read + 1, chosen.with(read, choice)));
   };
   return isWellFormed && tryFrom(0, source);
@@ -35,7 +35,7 @@ export function isCausal(history: CausalHistory): boolean {
  * Whether the checker should accept the history. The checker infers which delete a read saw only if there is
  * a single candidate; see absent.ts.
  */
-export function isAcceptedByReference(history: CausalHistory): boolean {
+export function passesReferenceChecker(history: CausalHistory): boolean {
   const { operations, isWellFormed } = decodeHistory(history);
   const source = isWellFormed ? resolveReadSources(history) : undefined;
   return source !== undefined && isConsistent(withStandIns({ operations, source }));
@@ -65,17 +65,17 @@ export function resolveReadSources(history: CausalHistory): readonly number[] | 
   return settled;
 }
 
-export type SourcedHistory = Pick<DecodedHistory, 'operations' | 'source'>;
+export type HistoryWithReadsFrom = Pick<DecodedHistory, 'operations' | 'source'>;
 
-function isConsistent({ operations, source }: SourcedHistory): boolean {
+function isConsistent({ operations, source }: HistoryWithReadsFrom): boolean {
   const past = happensBefore({ operations, source });
   if (!past.isIrreflexive()) return false;
   const order = past.closure();
   for (const [read, saw] of source.entries()) {
-    if (saw === unreportedDelete) continue;
+    if (saw === readFromUnreportedDelete) continue;
     for (const write of writesBefore(operations, past, read)) {
       if (write === saw) continue;
-      if (saw === initialStateSource) return false;
+      if (saw === readFromInitialState) return false;
       // A stand-in is not ordered before a delete that a read saw, because it may represent that same delete.
       if (operations[write]?.type === 'stand-in' && operations[saw]?.type !== 'put') continue;
       order.add(write, saw);
@@ -85,7 +85,7 @@ function isConsistent({ operations, source }: SourcedHistory): boolean {
 }
 
 /** Adds a placeholder delete for each empty read that more than one delete could explain. */
-function withStandIns({ operations, source }: SourcedHistory): SourcedHistory {
+function withStandIns({ operations, source }: HistoryWithReadsFrom): HistoryWithReadsFrom {
   const open = unsettled({ operations, source }, happensBefore({ operations, source }));
   const standIns = open.map(
     (read): DecodedOperation => ({
@@ -100,12 +100,12 @@ function withStandIns({ operations, source }: SourcedHistory): SourcedHistory {
   return { operations: [...operations, ...standIns], source: seen };
 }
 
-function isUntold({ operations, source }: SourcedHistory, read: number): boolean {
-  return operations[read]?.type === 'read' && source[read] === unreportedDelete;
+function isUntold({ operations, source }: HistoryWithReadsFrom, read: number): boolean {
+  return operations[read]?.type === 'read' && source[read] === readFromUnreportedDelete;
 }
 
 /** Returns the reads that saw one of several possible deletes. */
-function unsettled({ operations, source }: SourcedHistory, past: BinaryRelation): readonly number[] {
+function unsettled({ operations, source }: HistoryWithReadsFrom, past: BinaryRelation): readonly number[] {
   return [...source.keys()].filter(
     (read) => isUntold({ operations, source }, read) && writesBefore(operations, past, read).length > 0,
   );
@@ -142,7 +142,7 @@ function deletesOf(operations: readonly DecodedOperation[], read: number): reado
   );
 }
 
-export function happensBefore({ operations, source }: SourcedHistory): BinaryRelation {
+export function happensBefore({ operations, source }: HistoryWithReadsFrom): BinaryRelation {
   const relation = new BinaryRelation(operations.length);
   for (const [operation, { before }] of operations.entries()) {
     for (const earlier of before) relation.add(earlier, operation);

@@ -3,7 +3,7 @@ import type { CausalOperation } from '../history.ts';
 import type { Mark } from '../recorder.ts';
 import { SessionGuarantees } from './guarantees.ts';
 import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
-import { isCausal } from './reference.ts';
+import { isCausallyConsistent } from './reference.ts';
 
 /**
  * The ways in which operations can be inconsistent: they depend on each other, a read returns nothing or an
@@ -28,13 +28,16 @@ export function smallestViolationSize(
     });
     const chosen = (set: readonly number[]): readonly RecordedOperation[] =>
       set.map((index) => must(operations[index], 'an operation'));
-    if (sets.some((set) => isInconsistent(chosen(set), way))) return size;
+    if (sets.some((set) => hasViolationOfCategory(chosen(set), way))) return size;
   }
   return Number.POSITIVE_INFINITY;
 }
 
 /** Whether these operations are inconsistent on their own. They must include the writes that they read. */
-export function isInconsistent(operations: readonly RecordedOperation[], way: ViolationCategory): boolean {
+export function hasViolationOfCategory(
+  operations: readonly RecordedOperation[],
+  way: ViolationCategory,
+): boolean {
   const written = new Set(operations.map(({ operation }) => writtenBy(operation)));
   const isWhole = operations.every(({ operation }) => {
     const mark = seenBy(operation);
@@ -44,7 +47,7 @@ export function isInconsistent(operations: readonly RecordedOperation[], way: Vi
 }
 
 function isWrongIn(operations: readonly RecordedOperation[], way: ViolationCategory): boolean {
-  if (way === 'conflict') return !isCausal(buildCausalHistory(operations));
+  if (way === 'conflict') return !isCausallyConsistent(buildCausalHistory(operations));
   const guarantees = new SessionGuarantees(operations);
   if (way === 'circular') return !guarantees.isAcyclic();
   return [...guarantees.brokenReads()].some(([read]) => {

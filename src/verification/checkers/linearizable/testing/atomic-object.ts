@@ -8,7 +8,7 @@ export interface AtomicObject<Input, Output> {
   apply(input: Input): Output;
 }
 
-export interface ClientsOptions {
+export interface HistoryGeneratorOptions {
   readonly seed: number;
   readonly clients: number;
   readonly operations: number;
@@ -35,7 +35,7 @@ interface Planned<Input> {
  */
 export function simulateAtomicHistory<Input, Output>(
   object: AtomicObject<Input, Output>,
-  options: ClientsOptions,
+  options: HistoryGeneratorOptions,
 ): readonly TimedOperation<Input, Output>[] {
   const planned = plan(object, options);
   const outputs = new Map<Planned<Input>, Output>();
@@ -52,7 +52,7 @@ export function simulateAtomicHistory<Input, Output>(
 
 function plan<Input, Output>(
   object: AtomicObject<Input, Output>,
-  { seed, clients, operations, lostShare, takesMsMax }: ClientsOptions,
+  { seed, clients, operations, lostShare, takesMsMax }: HistoryGeneratorOptions,
 ): readonly Planned<Input>[] {
   const prng = new Prng(seed);
   const freeMs = new Array<number>(clients).fill(0);

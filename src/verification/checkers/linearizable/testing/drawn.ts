@@ -16,7 +16,7 @@ interface Call<Input, Output> {
  *     a: |write 1|      |read 2|
  *     b:      |write 2 ...
  */
-export function parseDrawnHistory<Input, Output>(
+export function parseAsciiHistoryDiagram<Input, Output>(
   picture: string,
   read: (text: string) => Call<Input, Output>,
 ): readonly TimedOperation<Input, Output>[] {
@@ -51,7 +51,7 @@ export function parseQueueCall(text: string): Call<QueueInput, string | undefine
 }
 
 /** Parses an operation of the ticket counter: `order 7` or `order refused`. */
-export function parseTicketCall(text: string): Call<string, number | 'refused'> {
+export function parseTicketCounterCall(text: string): Call<string, number | 'refused'> {
   const [input, output] = text.split(' ') as [string, string];
   return { input, output: output === 'refused' ? output : Number(output) };
 }

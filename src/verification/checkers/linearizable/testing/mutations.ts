@@ -96,7 +96,7 @@ function early<Input, Output>(
   });
 }
 
-export const registerMutations: readonly HistoryMutation<RegisterInput, RegisterOutput>[] = [
+export const registerHistoryMutations: readonly HistoryMutation<RegisterInput, RegisterOutput>[] = [
   pairs('a read of another value that was written', (read, write) => {
     if (read.input.type !== 'read' || write.input.type !== 'write') return undefined;
     const changed = answering(read, write.input.value);
@@ -123,7 +123,7 @@ export const registerMutations: readonly HistoryMutation<RegisterInput, Register
   ),
 ];
 
-export const storeMutations: readonly HistoryMutation<KeyValueInput, RegisterOutput>[] = [
+export const keyValueHistoryMutations: readonly HistoryMutation<KeyValueInput, RegisterOutput>[] = [
   pairs('a get of an older value of the key', (get, put) => {
     const isOfKey = get.input.key === put.input.key && put.callMs < get.callMs;
     if (get.input.type !== 'get' || put.input.type !== 'put' || !isOfKey) return undefined;
@@ -141,7 +141,7 @@ export const storeMutations: readonly HistoryMutation<KeyValueInput, RegisterOut
   missing('a delete that no client sent', ({ input }) => input.type === 'delete'),
 ];
 
-export const ticketMutations: readonly HistoryMutation<string, TicketOutput>[] = [
+export const ticketHistoryMutations: readonly HistoryMutation<string, TicketOutput>[] = [
   pairs('a number given twice', (one, other) => {
     if (typeof one.answer?.output !== 'number' || typeof other.answer?.output !== 'number')
       return undefined;

@@ -31,7 +31,7 @@ export class AtomicRegister implements AtomicObject<RegisterInput, RegisterOutpu
 }
 
 /** A key-value store with a few keys, in which every written value is unique. */
-export class AtomicStore implements AtomicObject<KeyValueInput, RegisterOutput> {
+export class AtomicKeyValueStore implements AtomicObject<KeyValueInput, RegisterOutput> {
   readonly #keys: number;
   readonly #values = new Map<string, RegisterValue>();
   #written = 0;
@@ -64,7 +64,7 @@ export class AtomicStore implements AtomicObject<KeyValueInput, RegisterOutput> 
 }
 
 /** Issues numbers while stock lasts. A large request may be refused while a later, smaller one succeeds. */
-export class AtomicTickets implements AtomicObject<string, TicketOutput> {
+export class AtomicTicketCounter implements AtomicObject<string, TicketOutput> {
   #stock: number;
   readonly #orders: string[] = [];
 

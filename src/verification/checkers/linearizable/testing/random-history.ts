@@ -4,7 +4,7 @@ import { registerModel } from '../models/register.ts';
 import { ticketModel } from '../models/tickets.ts';
 import type { TimedOperation } from '../operation.ts';
 import { type AtomicObject, simulateAtomicHistory } from './atomic-object.ts';
-import { AtomicRegister, AtomicStore, AtomicTickets } from './objects.ts';
+import { AtomicKeyValueStore, AtomicRegister, AtomicTicketCounter } from './objects.ts';
 
 /** Generates a short history of an atomic object, usually with a mutation. */
 export function randomHistory<Input, Output>(
@@ -30,9 +30,11 @@ export function linearizableHistory<Input, Output>(
   });
 }
 
-export const randomRegister = (prng: Prng): AtomicRegister => new AtomicRegister(1 + prng.below(4));
-export const randomStore = (prng: Prng): AtomicStore => new AtomicStore(1 + prng.below(3));
-export const randomTickets = (prng: Prng): AtomicTickets => new AtomicTickets(2 + prng.below(12));
+export const randomAtomicRegister = (prng: Prng): AtomicRegister => new AtomicRegister(1 + prng.below(4));
+export const randomAtomicKeyValueStore = (prng: Prng): AtomicKeyValueStore =>
+  new AtomicKeyValueStore(1 + prng.below(3));
+export const randomAtomicTicketCounter = (prng: Prng): AtomicTicketCounter =>
+  new AtomicTicketCounter(2 + prng.below(12));
 
 export const linearizabilityModels = {
   register: registerModel(),

@@ -21,7 +21,7 @@ export function isLinearizable<State, Input, Output>(
 }
 
 /** The number of completed operations in the longest valid prefix of an order. */
-export function longestOrder<State, Input, Output>(
+export function longestLinearizablePrefixLength<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly TimedOperation<Input, Output>[],
   state: State = model.initial(),
@@ -31,7 +31,7 @@ export function longestOrder<State, Input, Output>(
     const isLate = others.some(({ answer }) => answer !== undefined && answer.returnMs < first.callMs);
     const next = isLate ? undefined : model.step(state, first.input, first.answer);
     if (next === undefined) return 0;
-    return Number(first.answer !== undefined) + longestOrder(model, others, next);
+    return Number(first.answer !== undefined) + longestLinearizablePrefixLength(model, others, next);
   });
   return Math.max(0, ...lengths);
 }

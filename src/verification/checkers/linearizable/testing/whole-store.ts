@@ -5,7 +5,7 @@ import type { RegisterOutput, RegisterValue } from '../models/register.ts';
 type Store = ReadonlyMap<string, RegisterValue>;
 
 /** The key-value store as one unpartitioned object, with which the partitioned model must agree. */
-export const wholeStoreModel: Model<Store, KeyValueInput, RegisterOutput> = {
+export const unpartitionedKeyValueModel: Model<Store, KeyValueInput, RegisterOutput> = {
   ...keyValueModel,
   initial: () => new Map(),
   step(store, input, answered) {

@@ -1,7 +1,7 @@
 import { must, Prng } from '../../../../foundation/std/index.ts';
 import {
   type AtomicObject,
-  type ClientsOptions,
+  type HistoryGeneratorOptions,
   simulateAtomicHistory,
 } from '../../linearizable/testing/atomic-object.ts';
 import type { Append, LogEntry, LogHistory, NumberRead } from '../history.ts';
@@ -9,7 +9,7 @@ import type { Append, LogEntry, LogHistory, NumberRead } from '../history.ts';
 type LogInput = { readonly append: string } | { readonly read: number };
 
 /** A sequential log that refuses some appends. */
-export class ModelLog implements AtomicObject<LogInput, number | string | null> {
+export class SequentialLogModel implements AtomicObject<LogInput, number | string | null> {
   readonly entries: LogEntry[] = [];
   readonly #contents: number;
   readonly #refusedShare: number;
@@ -34,12 +34,12 @@ export class ModelLog implements AtomicObject<LogInput, number | string | null> 
 }
 
 /** Generates a correct history of such a log, with the final contents of three replicas. */
-export function correctHistory(
-  options: ClientsOptions,
+export function generateValidLogHistory(
+  options: HistoryGeneratorOptions,
   contents: number,
   refusedShare: number,
 ): LogHistory {
-  const log = new ModelLog(options.seed, contents, refusedShare);
+  const log = new SequentialLogModel(options.seed, contents, refusedShare);
   const appends: Append[] = [];
   const reads: NumberRead[] = [];
   for (const { client, callMs, input, answer } of simulateAtomicHistory(log, options)) {
@@ -55,7 +55,7 @@ export function correctHistory(
 }
 
 /** Generates a short history with few distinct contents, so that appends can be confused. */
-export function shortHistory(seed: number): LogHistory {
+export function generateShortLogHistory(seed: number): LogHistory {
   const prng = new Prng(seed);
   const options = {
     seed: prng.u32(),
@@ -64,7 +64,7 @@ export function shortHistory(seed: number): LogHistory {
     lostShare: prng.chance(0.4) ? 0 : 0.3,
     takesMsMax: 1 + prng.below(12),
   };
-  return correctHistory(options, 1 + prng.below(4), prng.chance(0.5) ? 0 : 0.2);
+  return generateValidLogHistory(options, 1 + prng.below(4), prng.chance(0.5) ? 0 : 0.2);
 }
 
 export function pickRandom<T>(prng: Prng, list: readonly T[]): T {

@@ -3,15 +3,20 @@ import { isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
 import {
   type CandidateCall,
   interleavingPointsOf,
-  movesClock,
+  isClockAdvancingCall,
   tablesAtFaultPoints,
   writtenTablesOf,
 } from '../candidate.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
-import { approachScheduleCall, isApplicationTimer, passesDeadline, runScheduleCall } from '../timers.ts';
 import {
-  type AllowedResults,
+  advanceToSchedulePseudoCall,
+  isApplicationTimer,
+  isDeadlineExpiryCall,
+  runSchedulePseudoCall,
+} from '../timers.ts';
+import {
+  type AllowedTrialResults,
   callDisplayName,
   describeFaultLocation,
   differingTables,
@@ -30,7 +35,7 @@ interface BatchRace {
   readonly nextBatch: SimulatedCall;
 }
 
-export interface BatchCheck {
+export interface BatchRaceCheck {
   /** A deduplication key, equal for identical checks on calls with the same behaviour. */
   readonly key: string;
   readonly point: VisitedFaultPoint;
@@ -54,14 +59,16 @@ function mayExport({ call, alone }: CandidateCall, writer: CandidateCall): boole
  * Returns the checks that race the writer with the other call, if that call is a batch that processes the
  * writer's rows.
  */
-export function batchOverlapChecks(
+export function batchRaceChecks(
   writer: CandidateCall,
   other: CandidateCall,
   scheduleCount: number,
-): BatchCheck[] {
+): BatchRaceCheck[] {
   const { call: held, alone } = writer;
   const isSchedule =
-    movesClock(other.call) && !passesDeadline(other.call) && !isApplicationTimer(other.call);
+    isClockAdvancingCall(other.call) &&
+    !isDeadlineExpiryCall(other.call) &&
+    !isApplicationTimer(other.call);
   if (held.operation.isTimer || !(isSchedule || mayExport(other, writer))) return [];
 
   const commits = alone.points.filter(isApplicationCommit);
@@ -94,9 +101,9 @@ const catchesUp =
   (race: BatchRace): ExplorationCheck =>
   async (state) => {
     const { held, point, schedule, nextBatch } = race;
-    const batch = schedule === undefined ? nextBatch : runScheduleCall(schedule);
+    const batch = schedule === undefined ? nextBatch : runSchedulePseudoCall(schedule);
     const approach = (leadMs: number): SimulatedCall[] =>
-      schedule === undefined ? [] : [approachScheduleCall(schedule, leadMs)];
+      schedule === undefined ? [] : [advanceToSchedulePseudoCall(schedule, leadMs)];
     const overtaking = point.phase === 'before' ? [held] : [];
     const calls = [held, ...overtaking];
 
@@ -117,7 +124,7 @@ const catchesUp =
     });
     if (found.struck === undefined || !isUneventful(found)) return undefined;
 
-    const allowed: AllowedResults[number][] = [];
+    const allowed: AllowedTrialResults[number][] = [];
     for (let count = 0; count <= calls.length; count++) {
       const actions = [...approach(limits.serialLeadMs), ...calls.toSpliced(count, 0, batch), nextBatch];
       const order = await state.serial(...actions);

@@ -1,11 +1,11 @@
 import type { SimulatedCall } from '../../calls/call.ts';
 import type { CheckName } from '../../report/finding.ts';
-import { type ComparisonLeniency, symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
+import { symmetricDifferenceOf, type TrialComparator, type TrialComparisonOptions } from '../comparison.ts';
 import type { TrialObservation } from '../observation.ts';
-import type { State } from '../state.ts';
+import type { ExploredSystemState } from '../state.ts';
 
 /** The acceptable results: those of runs without faults, each with a label for the report. */
-export type AllowedResults = readonly (readonly [label: string, observation: TrialObservation])[];
+export type AllowedTrialResults = readonly (readonly [label: string, observation: TrialObservation])[];
 
 export interface CheckViolation {
   readonly check: CheckName;
@@ -14,14 +14,14 @@ export interface CheckViolation {
   readonly title: string;
   readonly calls: readonly SimulatedCall[];
   readonly found: TrialObservation;
-  readonly allowed: AllowedResults;
+  readonly allowed: AllowedTrialResults;
 }
 
 /**
  * A check runs trials from a state. It is run again from other states, to confirm a finding and to shrink its
  * history.
  */
-export type ExplorationCheck = (state: State) => Promise<CheckViolation | undefined>;
+export type ExplorationCheck = (state: ExploredSystemState) => Promise<CheckViolation | undefined>;
 
 export const callDisplayName = ({ operation }: SimulatedCall): string =>
   operation.isTimer ? operation.name : `\`${operation.name}\``;
@@ -40,8 +40,8 @@ export function describeFaultLocation({ struck }: TrialObservation, namesJob = t
 export function differingTables(
   comparison: TrialComparator,
   found: TrialObservation,
-  allowed: AllowedResults,
-  leniency?: ComparisonLeniency,
+  allowed: AllowedTrialResults,
+  leniency?: TrialComparisonOptions,
   part: 'rows' | 'changes' = 'changes',
 ): string[] {
   const own = comparison[part](found, leniency);

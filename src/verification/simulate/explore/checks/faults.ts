@@ -1,7 +1,7 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
 import { describeFaultPoint, isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
-import { clockTimerName } from '../../tables/platform-work.ts';
+import { clockAdvanceTimerName } from '../../tables/platform-work.ts';
 import {
   formatChangeLine,
   type ObservedChange,
@@ -16,10 +16,10 @@ import {
   type TrialObservation,
   type VisitedFaultPoint,
 } from '../observation.ts';
-import type { State } from '../state.ts';
+import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial, FaultInjector } from '../trial.ts';
 import {
-  type AllowedResults,
+  type AllowedTrialResults,
   type CheckViolation,
   callDisplayName,
   describeFaultLocation,
@@ -38,7 +38,7 @@ const sendsMessage = /mail|sms|message|notif|push|slack|send/i;
 const tracks = /analytic|track|metric|\blogs?\b|event|hook/i;
 
 /** Checks that a briefly stalled call has its usual effect, unless it reports a failure to its caller. */
-export const stallCheck =
+export const stalledCallCheck =
   (call: SimulatedCall, point: VisitedFaultPoint): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
@@ -78,7 +78,7 @@ export const stallCheck =
   };
 
 /** A fault that interrupts a call. The caller retries the call if it cannot tell the outcome. */
-export interface Interruption {
+export interface CallInterruptionFault {
   readonly call: SimulatedCall;
   readonly point: VisitedFaultPoint;
   /**
@@ -101,7 +101,7 @@ const faultTexts = {
  * twice.
  */
 export const faultRecoveryCheck =
-  (interruption: Interruption): ExplorationCheck =>
+  (interruption: CallInterruptionFault): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
     let first: CheckViolation | undefined;
@@ -141,7 +141,7 @@ const writesOf = (points: readonly VisitedFaultPoint[]): VisitedFaultPoint[] =>
 const writeCountOf = ({ found, allowed }: CheckViolation): number =>
   writesOf(found.points).length - writesOf(allowed[0]?.[1].points ?? []).length;
 
-function disturbanceOf(trial: ExplorationTrial, { call, fault }: Interruption): FaultInjector {
+function disturbanceOf(trial: ExplorationTrial, { call, fault }: CallInterruptionFault): FaultInjector {
   return (process, { label }) => {
     if (fault !== 'crash' && fault !== 'caller') {
       trial.tell(process, `${faultTexts[fault]} ${label}`);
@@ -158,8 +158,8 @@ function disturbanceOf(trial: ExplorationTrial, { call, fault }: Interruption): 
 }
 
 async function interrupt(
-  state: State,
-  interruption: Interruption,
+  state: ExploredSystemState,
+  interruption: CallInterruptionFault,
   waitMs: number,
 ): Promise<CheckViolation | undefined> {
   const { comparison } = state;
@@ -183,7 +183,7 @@ async function interrupt(
   if (found.unfinished.length > 0) return unfinishedWorkViolation(found, calls, title);
 
   const once = await state.serial(call, waitMs);
-  const allowed: AllowedResults[number][] = [['running it once', once]];
+  const allowed: AllowedTrialResults[number][] = [['running it once', once]];
   if (isRetried) allowed.push(['running it twice', await state.serial(call, waitMs, [call, 1])]);
   if (isRetried && waitMs > 0) allowed.push(['running it later', await state.serial(waitMs, call)]);
   const violation = { subject: call.operation.name, title, calls, found, allowed };
@@ -249,7 +249,7 @@ function isComplete(
 
   return (
     multisetDifference(comparison.requests(other), requests, formatChangeLine).every(isExcused) &&
-    multisetDifference(other.timers, found.timers).every((timer) => timer === clockTimerName)
+    multisetDifference(other.timers, found.timers).every((timer) => timer === clockAdvanceTimerName)
   );
 }
 
@@ -284,8 +284,8 @@ function isTakenForSuccess(
 
 /** Whether a payment at an external API succeeded, but the application behaves as if it was declined. */
 async function isTakenForRefusal(
-  state: State,
-  { call, point }: Interruption,
+  state: ExploredSystemState,
+  { call, point }: CallInterruptionFault,
   waitMs: number,
   found: TrialObservation,
   once: TrialObservation,
@@ -349,7 +349,7 @@ function hasOrphanedResource({ added }: TrialObservation, group: readonly Extern
 }
 
 /** Whether a request pays, or sends a message to a person. */
-export function paysOrNotifies({ host, request }: ExternalApiEffect): boolean {
+export function isPaymentOrNotification({ host, request }: ExternalApiEffect): boolean {
   const target = `${host} ${request}`;
   return movesMoney.test(request) || (sendsMessage.test(target) && !tracks.test(target));
 }
@@ -362,7 +362,7 @@ export function paysOrNotifies({ host, request }: ExternalApiEffect): boolean {
 function repeatedRequest(
   comparison: TrialComparator,
   violation: Omit<CheckViolation, 'check'>,
-  matches: AllowedResults,
+  matches: AllowedTrialResults,
   isInTransaction: boolean,
 ): CheckViolation | undefined {
   const { found, allowed } = violation;
@@ -370,7 +370,7 @@ function repeatedRequest(
   if (matches.some(([, other]) => comparison.requests(other).length >= count)) return undefined;
 
   const groups = [...Map.groupBy(found.outside, ({ request }) => request).values()];
-  const exceeds = (group: TrialObservation['outside'], others: AllowedResults): boolean =>
+  const exceeds = (group: TrialObservation['outside'], others: AllowedTrialResults): boolean =>
     others.every(
       ([, { outside }]) =>
         outside.filter(({ request }) => request === group[0]?.request).length < group.length,

@@ -3,14 +3,14 @@ import { stringifyLeniently } from '../../calls/values.ts';
 import { formatChangeLine } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
-import type { SerialAction } from '../state.ts';
+import type { SequentialTrialStep } from '../state.ts';
 import {
   type CheckViolation,
   callDisplayName,
   describeFaultLocation,
   type ExplorationCheck,
 } from './check.ts';
-import { paysOrNotifies } from './faults.ts';
+import { isPaymentOrNotification } from './faults.ts';
 
 const tooManyRequests = 429;
 
@@ -30,7 +30,7 @@ const cachePatienceMs = [0, limits.carefulQuietMs, limits.sessionMsMax];
 const expiryWaitsMs = [limits.sessionMsMax, 2 * 3_600_000];
 
 /** Checks that a call has the same result on both instances, even after `change` has run on the first. */
-export const instanceAgreementCheck =
+export const crossInstanceConsistencyCheck =
   (call: SimulatedCall, change?: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
@@ -38,7 +38,7 @@ export const instanceAgreementCheck =
     let violation: CheckViolation | undefined;
 
     for (const waitMs of state.mode.isHasty ? [0] : cachePatienceMs) {
-      const on = (instance: number): SerialAction[] =>
+      const on = (instance: number): SequentialTrialStep[] =>
         change ? [[call, instance], change, waitMs, [call, instance]] : [waitMs, [call, instance]];
       const found = await state.serial(...on(1));
       const same = await state.serial(...on(0));
@@ -159,7 +159,7 @@ export const timerDuplicationCheck =
   async (state) => {
     const sentBy = (observation: TrialObservation): string[] =>
       state.comparison
-        .requests({ ...observation, outside: observation.outside.filter(paysOrNotifies) })
+        .requests({ ...observation, outside: observation.outside.filter(isPaymentOrNotification) })
         .map(formatChangeLine);
     const once = await state.serial(timer);
     if (sentBy(once).length === 0) return undefined;
@@ -169,7 +169,9 @@ export const timerDuplicationCheck =
       sentBy(once).includes(line),
     );
     // The lines mask ids, so the bodies tell a repeat from the next item of a backlog.
-    const bodies = found.outside.filter(paysOrNotifies).map(({ body }) => stringifyLeniently(body));
+    const bodies = found.outside
+      .filter(isPaymentOrNotification)
+      .map(({ body }) => stringifyLeniently(body));
     if (!isRepeated || new Set(bodies).size === bodies.length) return undefined;
 
     return {

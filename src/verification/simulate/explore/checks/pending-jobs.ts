@@ -7,15 +7,15 @@ import type { ObservedChange, TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import {
   multisetDifference,
-  rowsOnlyIn,
+  subtractTableRows,
   type TrialObservation,
   type VisitedFaultPoint,
 } from '../observation.ts';
 import type { TrialScript } from '../session.ts';
-import type { State } from '../state.ts';
+import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial } from '../trial.ts';
 import {
-  type AllowedResults,
+  type AllowedTrialResults,
   callDisplayName,
   describeFaultLocation,
   differingTables,
@@ -39,7 +39,7 @@ interface OverlapWrites {
   readonly byJob: readonly string[];
 }
 
-const ordersOf = ({ jobsFirst, jobsLast }: SerialResults): AllowedResults => [
+const ordersOf = ({ jobsFirst, jobsLast }: SerialResults): AllowedTrialResults => [
   ['the job, then the second call', jobsFirst],
   ['the second call, then the job', jobsLast],
 ];
@@ -55,7 +55,7 @@ const cellsOf = (changes: readonly ObservedChange[], wanted: ObservedChange['sig
 const columnOf = (cell: string): string => cell.slice(0, cell.indexOf('='));
 
 /** A call that enqueues jobs, and a second call that may use its response. Trials begin before the first. */
-export class FollowUp {
+export class PendingJobCallPair {
   readonly #first: ExecutedCall;
   readonly #second: SimulatedCall;
 
@@ -79,7 +79,9 @@ export class FollowUp {
   };
 
   /** Returns the checks, each with the point at which it holds a job or the second call. */
-  async checks(state: State): Promise<{ point: VisitedFaultPoint; check: ExplorationCheck }[]> {
+  async checks(
+    state: ExploredSystemState,
+  ): Promise<{ point: VisitedFaultPoint; check: ExplorationCheck }[]> {
     const inJobs = (await state.serial(this.#first.call)).points.filter(({ job }) => job !== undefined);
     const gaps = inJobs
       .slice(0, -1)
@@ -185,7 +187,7 @@ export class FollowUp {
   }
 
   /** Resolves to undefined if the serial orders are not repeatable enough to compare against. */
-  async #serialResults(state: State): Promise<SerialResults | undefined> {
+  async #serialResults(state: ExploredSystemState): Promise<SerialResults | undefined> {
     const { comparison } = state;
     const alone = await state.serial(this.#first.call);
     const jobsFirst = await state.observeOnce(this.#afterJobs);
@@ -229,7 +231,11 @@ function writtenCells(
   before: RowsByTable,
   after: RowsByTable,
 ): string[] {
-  const between = { ...trial, added: rowsOnlyIn(after, before), removed: rowsOnlyIn(before, after) };
+  const between = {
+    ...trial,
+    added: subtractTableRows(after, before),
+    removed: subtractTableRows(before, after),
+  };
   const changes = comparison.rows(between, lenient);
   return multisetDifference(cellsOf(changes, '+'), cellsOf(changes, '-'));
 }

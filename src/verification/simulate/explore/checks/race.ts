@@ -15,14 +15,14 @@ import type { ObservedChange, TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import {
   multisetDifference,
-  rowsOnlyIn,
+  subtractTableRows,
   type TrialObservation,
   type VisitedFaultPoint,
 } from '../observation.ts';
-import type { State } from '../state.ts';
+import type { ExploredSystemState } from '../state.ts';
 import { isApplicationTimer } from '../timers.ts';
 import {
-  type AllowedResults,
+  type AllowedTrialResults,
   type CheckViolation,
   callDisplayName,
   describeFaultLocation,
@@ -31,7 +31,7 @@ import {
   unfinishedWorkViolation,
 } from './check.ts';
 
-export interface CallRace {
+export interface ConcurrentCallPair {
   readonly held: SimulatedCall;
   readonly other: SimulatedCall;
   readonly point: VisitedFaultPoint;
@@ -61,17 +61,17 @@ const redisPoints = ({ points }: TrialObservation): number =>
   points.filter(({ tables }) => tables.some((table) => table.startsWith('redis.'))).length;
 
 /** Some programs respond with 500 when they refuse a call, such as one for a name that is taken. */
-export const refusesSecondWith500 = ({ replies: [first, second] }: TrialObservation): boolean =>
+export const isSecondCallRefusedWith500 = ({ replies: [first, second] }: TrialObservation): boolean =>
   first !== undefined && isSuccessReply(first) && second?.status === 500;
 
 function isBroken(order: TrialObservation): boolean {
-  const hasFailed = order.replies.some(isReplyOutcomeUnknown) && !refusesSecondWith500(order);
+  const hasFailed = order.replies.some(isReplyOutcomeUnknown) && !isSecondCallRefusedWith500(order);
   return hasFailed || order.unfinished.length > 0;
 }
 
 /** Checks that two overlapping calls leave the tables as some serial order would, or that one is refused. */
 export const serializabilityCheck =
-  (race: CallRace): ExplorationCheck =>
+  (race: ConcurrentCallPair): ExplorationCheck =>
   async (state) => {
     const { held, other } = race;
     const serial = {
@@ -97,8 +97,8 @@ export const serializabilityCheck =
   };
 
 function overlap(
-  state: State,
-  race: CallRace,
+  state: ExploredSystemState,
+  race: ConcurrentCallPair,
   { otherAlone }: SerialResults,
   stallMs: number,
 ): Promise<TrialObservation> {
@@ -122,8 +122,8 @@ function overlap(
 }
 
 async function judge(
-  state: State,
-  race: CallRace,
+  state: ExploredSystemState,
+  race: ConcurrentCallPair,
   serial: SerialResults,
   found: TrialObservation,
   stallMs: number,
@@ -136,7 +136,7 @@ async function judge(
   const title =
     `${callDisplayName(other)} ran while ${callDisplayName(held)} was held ` +
     `${duration}${describeFaultLocation(found)}`;
-  const orders: AllowedResults = [
+  const orders: AllowedTrialResults = [
     ['the held call, then the other', serial.heldFirst],
     ['the other call, then the held one', serial.otherFirst],
   ];
@@ -173,7 +173,7 @@ async function judge(
     return { ...violation, check: 'race', subject: subjectOf(race) };
   }
 
-  const isUsualRefusal = [serial.heldFirst, serial.otherFirst].some(refusesSecondWith500);
+  const isUsualRefusal = [serial.heldFirst, serial.otherFirst].some(isSecondCallRefusedWith500);
   if (failed !== undefined && !isUsualRefusal) {
     const text = `${callDisplayName(failed)} responded with 500 when ${title}`;
     return { ...violation, check: 'error', subject: failed.operation.name, title: text };
@@ -186,7 +186,7 @@ async function judge(
  * Names a finding by its operation and tables. Holdfast's own tables are left out of a consumer's commit,
  * because they differ between SQLite and PostgreSQL.
  */
-function subjectOf({ held, point }: CallRace): string {
+function subjectOf({ held, point }: ConcurrentCallPair): string {
   const isInConsumer = point.phase === 'before';
   const tables = point.tables.filter((table) => !(isInConsumer && isPlatformTable(table)));
   return `${held.operation.name} ${tables.join()}`;
@@ -194,7 +194,7 @@ function subjectOf({ held, point }: CallRace): string {
 
 function respondSerially(
   comparison: TrialComparator,
-  { held, other }: CallRace,
+  { held, other }: ConcurrentCallPair,
   serial: SerialResults,
   found: TrialObservation,
 ): boolean {
@@ -213,7 +213,7 @@ function respondSerially(
  */
 function haveBothWon(
   comparison: TrialComparator,
-  race: CallRace,
+  race: ConcurrentCallPair,
   serial: SerialResults,
   found: TrialObservation,
 ): boolean {
@@ -242,14 +242,14 @@ function handsOut({ operation }: SimulatedCall, reply: CallReply | undefined): b
 }
 
 /** Whether the paused call would have been refused as unauthenticated, had it come after the other. */
-const wouldBeSignedOut = ({ held }: CallRace, { otherFirst }: SerialResults): boolean =>
+const wouldBeSignedOut = ({ held }: ConcurrentCallPair, { otherFirst }: SerialResults): boolean =>
   held.caller !== undefined && otherFirst.replies[1]?.status === 401;
 
 /**
  * Credentials are checked when a request arrives, so it may finish although they are revoked meanwhile. But
  * an operation that uses up its own credentials, as a refresh does, must not succeed twice.
  */
-function mayFinishSignedOut({ held, other }: CallRace): boolean {
+function mayFinishSignedOut({ held, other }: ConcurrentCallPair): boolean {
   const { name } = held.operation;
   return name !== other.operation.name || signsOut.test(name);
 }
@@ -278,7 +278,7 @@ function gaveWay(
  */
 function hasAdapted(
   comparison: TrialComparator,
-  race: CallRace,
+  race: ConcurrentCallPair,
   { heldAlone }: SerialResults,
   found: TrialObservation,
 ): boolean {
@@ -314,7 +314,7 @@ function hasSpoiled(found: TrialObservation, winner: TrialObservation, tables: r
   const effectCountOf = ({ points, outside }: TrialObservation): number =>
     outside.length + points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
   const isWinnersRow = (table: string): boolean =>
-    table in found.removed && !(table in rowsOnlyIn(found.removed, winner.removed));
+    table in found.removed && !(table in subtractTableRows(found.removed, winner.removed));
 
   return effectCountOf(found) === effectCountOf(winner) + 1 && tables.some(isWinnersRow);
 }
@@ -323,7 +323,7 @@ function hasSpoiled(found: TrialObservation, winner: TrialObservation, tables: r
  * Whether the trial ran a statement or request that no serial order has, such as an undo by the call that
  * lost the race.
  */
-function hasCompensated(found: TrialObservation, allowed: AllowedResults): boolean {
+function hasCompensated(found: TrialObservation, allowed: AllowedTrialResults): boolean {
   const actionsOf = ({ points, outside }: TrialObservation): string[] => [
     ...outside.map(({ request }) => request.replace(/[^/]*\d[^/]*/g, '')),
     ...points.filter(isApplicationCommit).map(({ detail = '' }) => detail.replace(/ -- .*/g, '')),

@@ -2,7 +2,7 @@ import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../..
 import { fieldNamesInPath, jsonLeavesOf } from '../../calls/values.ts';
 import { describeCall } from '../../report/describe.ts';
 import { limits } from '../limits.ts';
-import { hasEffect } from '../observation.ts';
+import { hasTrialSideEffects } from '../observation.ts';
 import {
   callDisplayName,
   differingTables,
@@ -66,7 +66,7 @@ export const lateDuplicateCheck =
   };
 
 /** Checks that an acknowledged write is not dropped because its instance's clock is behind. */
-export const clockErrorCheck =
+export const clockSkewCheck =
   (first: SimulatedCall, second: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const { comparison } = state;
@@ -106,7 +106,7 @@ export const rowOwnershipCheck =
   (call: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const found = await state.serial(call);
-    if (call.caller === undefined || !hasEffect(found)) return undefined;
+    if (call.caller === undefined || !hasTrialSideEffects(found)) return undefined;
     const named = jsonLeavesOf(call.input).filter((leaf) =>
       /(id|slug|code|^)$/i.test(fieldNamesInPath(leaf).at(-1) ?? ''),
     );

@@ -1,6 +1,6 @@
 import { type DescribedOperation, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { stringifyLeniently } from '../../calls/values.ts';
-import { eventIdField, isWebhook } from '../../calls/webhooks.ts';
+import { isWebhook, webhookEventIdPattern } from '../../calls/webhooks.ts';
 import { formatChangeLine, type ObservedChange } from '../comparison.ts';
 import { multisetDifference } from '../observation.ts';
 import { callDisplayName, differingTables, type ExplorationCheck } from './check.ts';
@@ -31,8 +31,10 @@ function idFieldOf(call: SimulatedCall, pattern: RegExp): string | undefined {
 }
 
 /** Whether a call delivers a provider's event, as opposed to managing a user's own webhooks. */
-export function deliversWebhookEvent(call: SimulatedCall): boolean {
-  const hasId = [eventIdField, subjectIdField].some((pattern) => idFieldOf(call, pattern) !== undefined);
+export function isWebhookDeliveryCall(call: SimulatedCall): boolean {
+  const hasId = [webhookEventIdPattern, subjectIdField].some(
+    (pattern) => idFieldOf(call, pattern) !== undefined,
+  );
   const isSignedIn = call.caller?.token !== undefined || call.caller?.user !== undefined;
   return isWebhook(call.operation) && hasId && !isSignedIn;
 }
@@ -67,7 +69,7 @@ function laterThan(value: unknown): unknown {
  */
 function asNewer(call: SimulatedCall, older: SimulatedCall): SimulatedCall | undefined {
   const body = bodyOf(older);
-  const idField = idFieldOf(older, eventIdField) ?? '';
+  const idField = idFieldOf(older, webhookEventIdPattern) ?? '';
   const fields = Object.keys(body).filter((field) => orderField.test(field) && laterThan(body[field]));
   if (fields.length === 0) return undefined;
 

@@ -6,9 +6,14 @@ import { HoldfastError } from '../../../../foundation/std/index.ts';
 import type { Environment } from '../../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import { nodeCommandsOf } from '../node-command.ts';
-import { commonJsScriptCalling, redirectConnections, refuseNativeCode, relayAndRun } from './guests.ts';
+import {
+  functionToCommonJsScript,
+  redirectConnections,
+  refuseNativeCode,
+  runWithPostgresRelay,
+} from './guests.ts';
 
-export interface CommandConfinement {
+export interface CommandSandboxOptions {
   readonly workingFolder: string;
   readonly env: Environment;
   readonly scratchFolder: string;
@@ -48,7 +53,10 @@ const enterNamespace = `node=$0 script=$1; shift
  * Runs a shell command that can reach nothing but `socketPath`: in a network namespace, or else, if it only
  * starts Node, with its connections intercepted. Rejects with `failed_precondition` if neither is possible.
  */
-export async function runConfined(command: string, confinement: CommandConfinement): Promise<void> {
+export async function runSandboxedCommand(
+  command: string,
+  confinement: CommandSandboxOptions,
+): Promise<void> {
   const isolated = inNamespace(command, confinement);
   const launches = isolated ?? intercepted(command, confinement);
   const env = environmentOf(confinement, isolated ? databaseHosts.namespace : databaseHosts.interception);
@@ -71,7 +79,7 @@ function refuse(command: string, why: string): never {
   throw new HoldfastError('failed_precondition', text);
 }
 
-function environmentOf({ env, workingFolder }: CommandConfinement, host: string): Environment {
+function environmentOf({ env, workingFolder }: CommandSandboxOptions, host: string): Environment {
   const databaseUrl = `postgres://postgres:postgres@${host}:5432/app`;
   const isPostgresUrl = (value: string | undefined): boolean => /^postgres(ql)?:\/\//.test(value ?? '');
   const redirected = Object.entries(env)
@@ -91,15 +99,15 @@ function environmentOf({ env, workingFolder }: CommandConfinement, host: string)
   };
 }
 
-function save({ scratchFolder }: CommandConfinement, name: string, script: string): string {
+function save({ scratchFolder }: CommandSandboxOptions, name: string, script: string): string {
   writeFileSync(join(scratchFolder, name), script);
   return join(scratchFolder, name);
 }
 
-const preloading = (confinement: CommandConfinement, script: string): string =>
+const preloading = (confinement: CommandSandboxOptions, script: string): string =>
   `--require ${JSON.stringify(save(confinement, 'preload.cjs', script))}`;
 
-function inNamespace(command: string, confinement: CommandConfinement): Launch[] | undefined {
+function inNamespace(command: string, confinement: CommandSandboxOptions): Launch[] | undefined {
   if (process.platform !== 'linux') return undefined;
 
   const { socketPath } = confinement;
@@ -119,11 +127,14 @@ function inNamespace(command: string, confinement: CommandConfinement): Launch[]
   const hasNamespaces = status === 0;
   if (!hasNamespaces) return undefined;
 
-  const nodeOptions = preloading(confinement, commonJsScriptCalling(redirectConnections, socketPath, true));
+  const nodeOptions = preloading(
+    confinement,
+    functionToCommonJsScript(redirectConnections, socketPath, true),
+  );
   const relay = save(
     confinement,
     'relay.cjs',
-    commonJsScriptCalling(relayAndRun, socketPath, command, nodeOptions),
+    functionToCommonJsScript(runWithPostgresRelay, socketPath, command, nodeOptions),
   );
   return [{ argv: argvFor(relay) }];
 }
@@ -138,7 +149,7 @@ function socketFiles(): string[] {
   return [...new Set([...listed, ...usual])];
 }
 
-function intercepted(command: string, confinement: CommandConfinement): Launch[] {
+function intercepted(command: string, confinement: CommandSandboxOptions): Launch[] {
   const commands = nodeCommandsOf(command, confinement.workingFolder);
 
   // `node --run` starts a shell without running any JavaScript first.
@@ -148,8 +159,8 @@ function intercepted(command: string, confinement: CommandConfinement): Launch[]
   }
 
   const script =
-    commonJsScriptCalling(redirectConnections, confinement.socketPath, false) +
-    commonJsScriptCalling(refuseNativeCode, refusedExitCode);
+    functionToCommonJsScript(redirectConnections, confinement.socketPath, false) +
+    functionToCommonJsScript(refuseNativeCode, refusedExitCode);
   const nodeOptions = preloading(confinement, script);
   return commands.map(({ env, args }) => ({
     argv: ['node', ...args],

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 // text, so they may use nothing but their parameters and Node's globals.
 
 /** Returns a CommonJS script that calls the function. */
-export function commonJsScriptCalling<Args extends unknown[]>(
+export function functionToCommonJsScript<Args extends unknown[]>(
   guest: (load: NodeJS.Require, ...args: Args) => void,
   ...args: Args
 ): string {
@@ -74,7 +74,7 @@ export function refuseNativeCode(load: NodeJS.Require, exitCode: number): void {
 }
 
 /** Runs inside the network namespace: serves PostgreSQL's port there, for as long as the command runs. */
-export function relayAndRun(
+export function runWithPostgresRelay(
   load: NodeJS.Require,
   socketPath: string,
   command: string,

@@ -1,16 +1,16 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { describeError, HoldfastError } from '../../../../foundation/std/index.ts';
-import { confineSql } from '../../postgres/confinement.ts';
+import { sandboxSqlStatement } from '../../postgres/confinement.ts';
 import type { LockstepPostgres } from '../../postgres/lockstep.ts';
 import {
   readStartupPacket,
   type StartupMessage,
-  sessionSql,
+  sessionSetupSql,
   startupResponse,
 } from '../../postgres/startup.ts';
-import { virtualizeSql, withRealSql } from '../../postgres/virtual-sql.ts';
-import { encodeFatalError, MessageReader, mapSqlText } from '../../postgres/wire.ts';
+import { undoSqlVirtualization, virtualizeSql } from '../../postgres/virtual-sql.ts';
+import { encodeFatalError, mapSqlText, PostgresMessageReader } from '../../postgres/wire.ts';
 
 const insufficientPrivilege = '42501';
 /** The server's response to a request for TLS or GSS encryption that it declines. */
@@ -48,8 +48,9 @@ export class MigrationProxy {
 
   async #serve(client: Socket): Promise<void> {
     this.#sockets.push(client.on('error', () => {}));
-    const reader = new MessageReader();
-    const rewrite = (sql: string): string => virtualizeSql(confineSql(sql, this.#postgres.isPrivate));
+    const reader = new PostgresMessageReader();
+    const rewrite = (sql: string): string =>
+      virtualizeSql(sandboxSqlStatement(sql, this.#postgres.isPrivate));
     let server: Socket | undefined;
 
     try {
@@ -81,13 +82,13 @@ export class MigrationProxy {
     this.#sessionCount += 1;
     const seed = 1 / this.#sessionCount;
     const backend = await databases.acquire(this.#database);
-    await backend.command(sessionSql([['lock_timeout', '0'], ...settings], seed));
+    await backend.command(sessionSetupSql([['lock_timeout', '0'], ...settings], seed));
 
-    const reader = new MessageReader();
+    const reader = new PostgresMessageReader();
     const server = backend.detach();
     this.#sockets.push(server);
     server.on('data', (bytes: Buffer) => {
-      const messages = reader.read(bytes).map(withRealSql);
+      const messages = reader.read(bytes).map(undoSqlVirtualization);
       client.write(Buffer.concat(messages));
     });
     server.on('close', () => client.end());

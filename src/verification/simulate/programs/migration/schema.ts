@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { splitSqlStatements } from '../../../../storage/database/engines/index.ts';
 import type { Environment } from '../../../virtual-node/index.ts';
-import { confineSql } from '../../postgres/confinement.ts';
+import { sandboxSqlStatement } from '../../postgres/confinement.ts';
 import type { LockstepPostgres } from '../../postgres/lockstep.ts';
-import { sessionSql } from '../../postgres/startup.ts';
+import { sessionSetupSql } from '../../postgres/startup.ts';
 import { virtualizeSql } from '../../postgres/virtual-sql.ts';
-import { errorField, message, query } from '../../postgres/wire.ts';
+import { encodePostgresMessage, encodeQueryMessage, postgresErrorField } from '../../postgres/wire.ts';
 import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
-import { runConfined } from './confined-command.ts';
+import { runSandboxedCommand } from './confined-command.ts';
 import { MigrationProxy } from './proxy.ts';
 
 /** Where the tables of a program come from. The file is applied before the command runs. */
@@ -45,7 +45,7 @@ export async function createSchema(postgres: LockstepPostgres, source: SchemaSou
   const proxy = new MigrationProxy(postgres, database);
   try {
     await proxy.listen(socketPath);
-    await runConfined(command, { workingFolder, env, scratchFolder: folder, socketPath });
+    await runSandboxedCommand(command, { workingFolder, env, scratchFolder: folder, socketPath });
   } finally {
     rmSync(folder, { recursive: true, force: true });
     await proxy.close();
@@ -65,15 +65,17 @@ async function applyFile(postgres: LockstepPostgres, database: string, file: str
     .replace(notForThisServer, '');
 
   const backend = await postgres.databases.acquire(database);
-  await backend.command(sessionSql([['lock_timeout', '0']], 0));
+  await backend.command(sessionSetupSql([['lock_timeout', '0']], 0));
 
   for (const sql of splitSqlStatements(text)) {
     const isCopy = /\bFROM stdin$/i.test(sql);
-    const data = isCopy ? [message(copyData, rows.shift()), message(copyDone)] : [];
-    const rewritten = virtualizeSql(confineSql(sql, postgres.isPrivate));
-    const response = await backend.send([query(rewritten), ...data]);
+    const data = isCopy
+      ? [encodePostgresMessage(copyData, rows.shift()), encodePostgresMessage(copyDone)]
+      : [];
+    const rewritten = virtualizeSql(sandboxSqlStatement(sql, postgres.isPrivate));
+    const response = await backend.send([encodeQueryMessage(rewritten), ...data]);
 
-    const problem = errorField(response, 'text');
+    const problem = postgresErrorField(response, 'text');
     const start = sql.replaceAll(/^--.*/gm, '').trim().split('\n', 1);
     if (problem !== undefined) throwInvalidInputFile(file, `cannot be applied: ${problem}, in: ${start}`);
   }

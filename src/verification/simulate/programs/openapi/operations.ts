@@ -4,7 +4,7 @@ import { isRecord } from '../../calls/values.ts';
 import { throwInvalidInputFile } from '../input-file.ts';
 import { sendRequest } from '../request.ts';
 import { OpenApiDocument, type OpenApiObject } from './document.ts';
-import { pathParameter, requestForRoute } from './route.ts';
+import { pathParameterPattern, requestForRoute } from './route.ts';
 import { RequestSchemas } from './schemas.ts';
 
 const methods = ['get', 'put', 'post', 'delete', 'patch'];
@@ -43,7 +43,10 @@ export function readOpenApi(file: string, service: string): DescribedOperation[]
 
 /** The path of a `servers` entry's URL, with its variables set to their defaults. Its host is ignored. */
 function basePathOf({ url = '', variables }: OpenApiObject = {}): string {
-  const filled = String(url).replace(pathParameter, (_, name) => Object(variables)[name]?.default ?? '');
+  const filled = String(url).replace(
+    pathParameterPattern,
+    (_, name) => Object(variables)[name]?.default ?? '',
+  );
   const path = URL.parse(filled.replace(/^[\w.-]+:\d+/, ''), 'http://server.invalid')?.pathname ?? '';
   return path.replace(/\/$/, '');
 }
@@ -55,7 +58,7 @@ function describe(
   { service, method, path }: Pick<DescribedOperation, 'service' | 'method' | 'path'>,
 ): DescribedOperation {
   // NestJS omits a path parameter that its handler does not read, so these are taken from the path too.
-  const implied = [...path.matchAll(pathParameter)].map(
+  const implied = [...path.matchAll(pathParameterPattern)].map(
     ([, name]): OpenApiObject => ({ name, in: 'path' }),
   );
   const listed = [...implied, ...document.parts(operation.parameters)];
@@ -88,7 +91,7 @@ function describe(
   const scheme = document.part(schemes[schemeName]);
 
   const route = { method, path, parameters, contentType, scheme };
-  const pattern = path.replace(pathParameter, ':$1');
+  const pattern = path.replace(pathParameterPattern, ':$1');
   const name = `${method} ${pattern}`;
 
   return {

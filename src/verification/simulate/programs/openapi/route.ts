@@ -1,10 +1,10 @@
 import type { SimulatedCall } from '../../calls/call.ts';
 import { isRecord } from '../../calls/values.ts';
-import type { RequestParts } from '../request.ts';
+import type { HttpRequestData } from '../request.ts';
 import type { OpenApiObject } from './document.ts';
 
 /** Matches `{name}` in a path or in a server's URL. */
-export const pathParameter = /\{([^}]+)\}/g;
+export const pathParameterPattern = /\{([^}]+)\}/g;
 
 /** The parts of an OpenAPI operation that say how to send a request for it. */
 interface Route {
@@ -17,7 +17,7 @@ interface Route {
 }
 
 /** Puts the input and the credentials of a call where the OpenAPI operation expects them. */
-export function requestForRoute(route: Route, call: SimulatedCall): RequestParts {
+export function requestForRoute(route: Route, call: SimulatedCall): HttpRequestData {
   const { method, path, parameters, contentType, scheme } = route;
   const { token, headers: callerHeaders, cookies: callerCookies } = call.caller ?? {};
   const input = Object(call.input);
@@ -41,7 +41,9 @@ export function requestForRoute(route: Route, call: SimulatedCall): RequestParts
   const isJsonText = typeof input.body === 'string' && contentType?.includes('json');
   return {
     method,
-    path: path.replace(pathParameter, (_, name) => encodeURIComponent(String(input[name]).toWellFormed())),
+    path: path.replace(pathParameterPattern, (_, name) =>
+      encodeURIComponent(String(input[name]).toWellFormed()),
+    ),
     query,
     headers: { ...headers, ...callerHeaders },
     cookies,

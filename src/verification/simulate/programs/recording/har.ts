@@ -8,11 +8,11 @@ import { parseCookieHeaders } from '../../calls/http.ts';
 import { parseIfJson } from '../../calls/values.ts';
 import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 import { limits } from '../limits.ts';
-import { type RequestParts, reusableHeadersOf, sampleFilePlaceholder } from '../request.ts';
+import { type HttpRequestData, reusableHeadersOf, sampleFilePlaceholder } from '../request.ts';
 
 /** A recorded request, and the response that it had. */
 export interface RecordedExchange {
-  readonly request: RequestParts;
+  readonly request: HttpRequestData;
   readonly reply: CallReply;
 }
 

@@ -11,7 +11,7 @@ import type { RecordedExchange } from './har.ts';
 // request is traced to the response that it came from, and is replaced by what that response holds now.
 
 /** A value in the response to a recorded request. */
-export interface IssuedValue extends JsonLeaf {
+export interface RecordedResponseValue extends JsonLeaf {
   readonly index: number;
 }
 
@@ -30,7 +30,7 @@ const withoutScheme = (value: unknown): unknown =>
   typeof value === 'string' ? value.replace(/^(Bearer|Token|JWT) (?=\S+$)/, '') : value;
 
 /** The values that a client may take from a response: from its body, cookies, headers and HTML forms. */
-export function valuesIssuedBy({ body, cookies, headers = {} }: CallReply): JsonLeaf[] {
+export function extractResponseValues({ body, cookies, headers = {} }: CallReply): JsonLeaf[] {
   const tags = typeof body === 'string' ? (body.match(pageTag) ?? []) : [];
   const fields = tags.map((tag) => [
     /\bname=["']?([^"'\s>]*)/.exec(tag)?.[1],
@@ -47,20 +47,20 @@ export function valuesIssuedBy({ body, cookies, headers = {} }: CallReply): Json
 }
 
 /** Finds the responses that the values of recorded requests came from. */
-export class IssuedValueIndex {
+export class RecordedResponseValueIndex {
   readonly #exchanges: readonly RecordedExchange[];
-  readonly #byValue: ReadonlyMap<string, IssuedValue[]>;
+  readonly #byValue: ReadonlyMap<string, RecordedResponseValue[]>;
 
   constructor(exchanges: readonly RecordedExchange[]) {
     this.#exchanges = exchanges;
     const all = exchanges.flatMap(({ reply }, index) =>
-      valuesIssuedBy(reply).map((leaf) => ({ ...leaf, index })),
+      extractResponseValues(reply).map((leaf) => ({ ...leaf, index })),
     );
     this.#byValue = Map.groupBy(all, ({ value }) => String(value));
   }
 
   /** Finds the earlier response that a value in request number `index` came from. `name` is its field. */
-  sourceOf(index: number, name: string, value: unknown): IssuedValue | undefined {
+  sourceOf(index: number, name: string, value: unknown): RecordedResponseValue | undefined {
     const isScalar = typeof value === 'string' || typeof value === 'number';
     if (!isScalar || value === '') return undefined;
 
@@ -76,7 +76,7 @@ export class IssuedValueIndex {
    * Scores a response value as the source of a request's value. Small numbers occur everywhere, so the field
    * names decide. A score of zero rules it out.
    */
-  #score(source: IssuedValue, wanted: readonly string[]): number {
+  #score(source: RecordedResponseValue, wanted: readonly string[]): number {
     const { method, path } = (this.#exchanges[source.index] as RecordedExchange).request;
     const [field = '', parent = ''] = fieldNamesInPath(source).reverse();
     const words = splitIntoSingularWords(field);
@@ -109,8 +109,8 @@ export class IssuedValueIndex {
 }
 
 /** Returns the value that the new response has in place of a recorded one. */
-export function replayedValueFor(source: IssuedValue, reply: CallReply): unknown {
-  const alike = valuesIssuedBy(reply).filter(
+export function replayedValueFor(source: RecordedResponseValue, reply: CallReply): unknown {
+  const alike = extractResponseValues(reply).filter(
     (leaf) => fieldNamesInPath(leaf).join() === fieldNamesInPath(source).join(),
   );
   const sameValue = alike.find(({ value }) => value === source.value);

@@ -1,16 +1,16 @@
 import { unescape as unescapeUri } from 'node:querystring';
 import type {
   CallableOperation,
+  CallGenerationContext,
   CallReply,
-  CallSource,
-  CallSourceContext,
   SimulatedCall,
+  SimulatedCallSource,
 } from '../../calls/call.ts';
 import { fieldNamesInPath, isRecord, jsonLeavesOf } from '../../calls/values.ts';
 import { limits } from '../limits.ts';
 import { sendRequest } from '../request.ts';
 import { type RecordedExchange, readHar } from './har.ts';
-import { IssuedValueIndex, looksRandom, replayedValueFor } from './links.ts';
+import { looksRandom, RecordedResponseValueIndex, replayedValueFor } from './links.ts';
 import { createRedactor } from './secrets.ts';
 
 const tokenField = /^((access|auth)_?)?token$|^jwt$/i;
@@ -23,20 +23,20 @@ interface RecordedRequest extends RecordedExchange {
 }
 
 /** Repeats the requests of a HAR file, with the ids, tokens and cookies of the new responses. */
-export class RecordedCallSource implements CallSource {
+export class RecordedCallSource implements SimulatedCallSource {
   readonly isScript = true;
   readonly toleratesServerErrors = true;
   readonly redact: (text: string) => string;
   readonly #operations = new Map<string, CallableOperation>();
   readonly #requests: readonly RecordedRequest[];
-  readonly #links: IssuedValueIndex;
+  readonly #links: RecordedResponseValueIndex;
   /** Whether the recording has no cookies and no `Authorization`, which Chrome strips by default. */
   readonly #isSanitized: boolean;
 
   constructor(file: string, service: string) {
     const exchanges = readHar(file);
     this.redact = createRedactor(exchanges);
-    this.#links = new IssuedValueIndex(exchanges);
+    this.#links = new RecordedResponseValueIndex(exchanges);
     this.#requests = exchanges.map((exchange, index) => this.#read(exchange, index, service));
     this.#isSanitized = exchanges.every(
       ({ request }) =>
@@ -48,7 +48,7 @@ export class RecordedCallSource implements CallSource {
     return [...this.#operations.values()];
   }
 
-  async propose({ history }: Pick<CallSourceContext, 'history'>): Promise<SimulatedCall[]> {
+  async propose({ history }: Pick<CallGenerationContext, 'history'>): Promise<SimulatedCall[]> {
     const next = history.length;
     if (next >= this.#requests.length) return [];
 

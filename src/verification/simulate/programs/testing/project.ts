@@ -22,7 +22,7 @@ export function temporaryProject(files) {
 }
 
 /** A program that responds with what the body of an async function returns. */
-export const programRespondingWith = (body) => `const handle = async () => { ${body} };
+export const httpServerSourceFromBody = (body) => `const handle = async () => { ${body} };
   require('http').createServer(async (_, response) => response.end(JSON.stringify(await handle())))
     .listen(8080);`;
 

@@ -6,13 +6,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { UserChangeRepository } from '../../changed-users.ts';
 import { UserDirectory } from '../../people.ts';
 import type { ChatUser } from '../../person.ts';
-import { migrations, type Tables } from '../../schema.ts';
+import { type ChatTables, migrations } from '../../schema.ts';
 import { openUserCache, type UserCache } from '../user-cache.ts';
 
 type Place = Parameters<typeof openUserCache>[0];
 
 /** Three shards, the last of which a test can disconnect. */
-export interface ShardNodes {
+export interface CacheShardFixture {
   /** The shards as each of two chat instances sees them. */
   readonly places: readonly [Place, Place];
   /** Returns the last shard's entry for a user. */
@@ -30,9 +30,9 @@ const host = nodeHost({ faultsAllowed: false });
 const ids = Array.from({ length: 30 }, (_, index) => index + 1);
 
 /** Acceptance tests of the user cache, for any kind of shard. */
-export function userCacheAcceptance(name: string, startNodes: () => Promise<ShardNodes>): void {
-  let nodes: ShardNodes;
-  let database: Database<Tables>;
+export function userCacheAcceptance(name: string, startNodes: () => Promise<CacheShardFixture>): void {
+  let nodes: CacheShardFixture;
+  let database: Database<ChatTables>;
   let changedUsers: UserChangeRepository;
   let caches: UserCache[];
   let logged: string[];

@@ -8,7 +8,7 @@ import { MessageRepository } from '../../messages.ts';
 import { ChatPeerLinks } from '../../peers.ts';
 import { PresenceTracker } from '../../presence.ts';
 import { ChatRoomRegistry } from '../../rooms.ts';
-import type { ShardNodes } from './acceptance.ts';
+import type { CacheShardFixture } from './acceptance.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const log = createLogger({ format: 'text', level: 'fatal', service: 'chat' });
@@ -41,7 +41,7 @@ async function start(address: string, addresses: readonly string[], ownShard: Sh
 }
 
 /** Starts shards in the memory of chat instances. The last keeps its entries while it is disconnected. */
-export async function startInstances(): Promise<ShardNodes> {
+export async function startInMemoryCacheShards(): Promise<CacheShardFixture> {
   const ports = [await freePort(), await freePort(), await freePort()];
   const addresses = ports.map((port) => `127.0.0.1:${port}`);
   const [first, second, third] = addresses as [string, string, string];

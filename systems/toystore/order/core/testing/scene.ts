@@ -1,7 +1,12 @@
 import { idempotencyDigestOf } from '../../digest.ts';
 import { OrderBook } from '../book.ts';
 import { decodeRequestState, encodeCommand } from '../commands.ts';
-import type { CatalogResult, CoordinatorEffect, CoordinatorInput, OrderResult } from '../events.ts';
+import type {
+  CatalogReservationResult,
+  CoordinatorEffect,
+  CoordinatorInput,
+  OrderResult,
+} from '../events.ts';
 import { PurchaseCoordinator } from '../purchase-coordinator.ts';
 
 /** A leader's purchase coordinator, for which the test plays the log, the catalog and the clock. */
@@ -51,9 +56,10 @@ export class CoordinatorUnderTest {
   }
 
   /** Responds to all pending catalog requests with `kind`, and returns how many there were. */
-  answer(kind: CatalogResult['kind']): number {
+  answer(kind: CatalogReservationResult['kind']): number {
     const asked = this.#asked.splice(0);
-    const answer: CatalogResult = kind === 'refused' ? { kind, why: 'not-enough-stock' } : { kind };
+    const answer: CatalogReservationResult =
+      kind === 'refused' ? { kind, why: 'not-enough-stock' } : { kind };
     for (const { id } of asked) this.step({ type: 'catalog-responded', id, result: answer });
     return asked.length;
   }

@@ -1,14 +1,14 @@
 import {
+  badRequestOutcome,
   type ConformanceCase,
-  casesWithRule,
-  get,
-  isForwarded,
-  isForwardedThenClosed,
-  probeHostLine,
+  conformanceCasesForRfcRule,
+  forwardedOutcome,
+  forwardedThenClosedOutcome,
+  rawGetRequest,
   rawHttpHead,
   rawPostRequest,
-  refused,
-  refusedWith,
+  rejectedOutcomeWithStatus,
+  testHostHeaderLine,
 } from '../case.ts';
 
 const length = (value: string): string => rawPostRequest(`Content-Length: ${value}`);
@@ -16,19 +16,23 @@ const coding = (value: string): string => rawPostRequest(`Transfer-Encoding: ${v
 const both = (value: string): string => rawPostRequest(`Transfer-Encoding: ${value}`, 'Content-Length: 5');
 
 /** A complete request inside a body. A server that misreads the framing responds to it. */
-const chunkedHttp10Head = rawHttpHead('POST /probe HTTP/1.0', probeHostLine, 'Transfer-Encoding: chunked');
-const emptyPost = rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 0');
-const inner = rawHttpHead('GET /probe/smuggled HTTP/1.1', probeHostLine);
+const chunkedHttp10Head = rawHttpHead(
+  'POST /probe HTTP/1.0',
+  testHostHeaderLine,
+  'Transfer-Encoding: chunked',
+);
+const emptyPost = rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 0');
+const inner = rawHttpHead('GET /probe/smuggled HTTP/1.1', testHostHeaderLine);
 
 function hidden(...fields: readonly string[]): string {
   const sized = fields.map((field) => field.replace('N', `${5 + inner.length}`));
-  return `${rawHttpHead('POST /probe HTTP/1.1', probeHostLine, ...sized)}0\r\n\r\n${inner}`;
+  return `${rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, ...sized)}0\r\n\r\n${inner}`;
 }
 
-export const framingCases: readonly ConformanceCase[] = [
-  ...casesWithRule('9112 6.2', isForwarded, {
-    'a length of 0': rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 0'),
-    'no length': rawHttpHead('POST /probe HTTP/1.1', probeHostLine),
+export const bodyFramingCases: readonly ConformanceCase[] = [
+  ...conformanceCasesForRfcRule('9112 6.2', forwardedOutcome, {
+    'a length of 0': rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 0'),
+    'no length': rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine),
     'tab before the length': length('\t5'),
     'white space around the length': length('   5  '),
   }).map((row) =>
@@ -37,24 +41,24 @@ export const framingCases: readonly ConformanceCase[] = [
   ...['GET', 'HEAD', 'OPTIONS', 'DELETE'].map((method) => ({
     name: `${method} with a body`,
     rule: '9110 9.3.1',
-    sent: `${rawHttpHead(`${method} /probe HTTP/1.1`, probeHostLine, 'Content-Length: 5')}hello`,
-    expected: isForwarded,
+    sent: `${rawHttpHead(`${method} /probe HTTP/1.1`, testHostHeaderLine, 'Content-Length: 5')}hello`,
+    expected: forwardedOutcome,
   })),
   {
     name: 'a body that comes late',
     rule: '9112 6.3',
-    sent: [rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 10'), 'hello', 'hello'],
-    expected: isForwarded,
+    sent: [rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 10'), 'hello', 'hello'],
+    expected: forwardedOutcome,
     heard: 'hellohello',
   },
   {
     name: 'a body that looks like a request',
     rule: '9112 6.3',
-    sent: `${rawHttpHead('POST /probe HTTP/1.1', probeHostLine, `Content-Length: ${inner.length}`)}${inner}`,
-    expected: isForwarded,
+    sent: `${rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, `Content-Length: ${inner.length}`)}${inner}`,
+    expected: forwardedOutcome,
     heard: inner,
   },
-  ...casesWithRule('9110 8.6', refused, {
+  ...conformanceCasesForRfcRule('9110 8.6', badRequestOutcome, {
     'length +5': length('+5'),
     'length -1': length('-1'),
     'length -0': length('-0'),
@@ -71,13 +75,13 @@ export const framingCases: readonly ConformanceCase[] = [
     'length beyond 64 bits': length('9'.repeat(20)),
     'length 005': length('005'),
     'length 010, which some take for 8': `${length('010')}hello`,
-    'length 00': rawHttpHead('POST /probe HTTP/1.1', probeHostLine, 'Content-Length: 00'),
+    'length 00': rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 00'),
     'two lengths': rawPostRequest('Content-Length: 5', 'Content-Length: 10'),
     'the same length twice': rawPostRequest('Content-Length: 5', 'Content-Length: 5'),
     'space behind the name of a second length': rawPostRequest('Content-Length: 5', 'Content-Length : 3'),
     'tab in the name of a second length': rawPostRequest('Content-Length: 5', 'Content\tLength: 3'),
   }),
-  ...casesWithRule('9112 6.3', refused, {
+  ...conformanceCasesForRfcRule('9112 6.3', badRequestOutcome, {
     'length and chunks': both('chunked'),
     'length and chunks in other letters': rawPostRequest('content-LengtH: 5', 'TransFer-Encoding: Chunked'),
     'length and chunks behind white space': both(' \tchunked '),
@@ -104,7 +108,7 @@ export const framingCases: readonly ConformanceCase[] = [
     ),
     'request hidden by two lengths': hidden('Content-Length: 5', 'Content-Length: N'),
   }),
-  ...casesWithRule('9112 6.1', refused, {
+  ...conformanceCasesForRfcRule('9112 6.1', badRequestOutcome, {
     'unknown coding': coding('gzip'),
     'chunked, then another coding': coding('chunked, gzip'),
     'another coding, then chunked': coding('gzip, chunked'),
@@ -120,17 +124,17 @@ export const framingCases: readonly ConformanceCase[] = [
     name: 'names with _ for -, which are dropped',
     rule: '3875 4.1.18',
     sent: rawPostRequest('Content-Length: 5', 'Content_Length: 3', 'Transfer_Encoding: chunked'),
-    expected: isForwarded,
+    expected: forwardedOutcome,
     heard: 'hello',
   },
-  ...casesWithRule('9110 15.5.14', refusedWith(413), {
+  ...conformanceCasesForRfcRule('9110 15.5.14', rejectedOutcomeWithStatus(413), {
     'a length of a gigabyte': rawHttpHead(
       'POST /probe HTTP/1.1',
-      probeHostLine,
+      testHostHeaderLine,
       'Content-Length: 999999999',
     ),
   }),
-  ...casesWithRule('9112 9.3.2', isForwardedThenClosed, {
-    'a byte behind a request': `${emptyPost}X ${get()}`,
+  ...conformanceCasesForRfcRule('9112 9.3.2', forwardedThenClosedOutcome, {
+    'a byte behind a request': `${emptyPost}X ${rawGetRequest()}`,
   }),
 ];

@@ -1,16 +1,16 @@
 import {
+  badRequestOutcome,
   type ConformanceCase,
-  casesWithRule,
-  get,
-  isForwarded,
-  isForwardedThenClosed,
-  probeHostLine,
+  conformanceCasesForRfcRule,
+  forwardedOutcome,
+  forwardedThenClosedOutcome,
+  rawGetRequest,
   rawHttpHead,
-  refused,
-  refusedWith,
+  rejectedOutcomeWithStatus,
+  testHostHeaderLine,
 } from '../case.ts';
 
-const line = (text: string): string => rawHttpHead(text, probeHostLine);
+const line = (text: string): string => rawHttpHead(text, testHostHeaderLine);
 
 /** The server must wait for the rest of a request, wherever it is split. */
 const cuts = [
@@ -32,21 +32,21 @@ const cuts = [
 ];
 
 export const requestLineCases: readonly ConformanceCase[] = [
-  ...casesWithRule('9112 2.1', isForwarded, {
-    'as plain as it gets': get(),
+  ...conformanceCasesForRfcRule('9112 2.1', forwardedOutcome, {
+    'as plain as it gets': rawGetRequest(),
     'in sixteen parts': [...cuts, '\n'],
-    'behind an empty line': `\r\n${get()}`,
-    'behind two empty lines': `\r\n\r\n${get()}`,
+    'behind an empty line': `\r\n${rawGetRequest()}`,
+    'behind two empty lines': `\r\n\r\n${rawGetRequest()}`,
   }),
-  ...casesWithRule('9112 2.2', refused, {
-    'line ended by LF': `GET /probe HTTP/1.1\n${probeHostLine}\r\n\r\n`,
-    'line ended by CR': `GET /probe HTTP/1.1\r${probeHostLine}\r\n\r\n`,
-    'white space before the first field': `GET /probe HTTP/1.1\r\n \r\n${probeHostLine}\r\n\r\n`,
+  ...conformanceCasesForRfcRule('9112 2.2', badRequestOutcome, {
+    'line ended by LF': `GET /probe HTTP/1.1\n${testHostHeaderLine}\r\n\r\n`,
+    'line ended by CR': `GET /probe HTTP/1.1\r${testHostHeaderLine}\r\n\r\n`,
+    'white space before the first field': `GET /probe HTTP/1.1\r\n \r\n${testHostHeaderLine}\r\n\r\n`,
     'white space instead of a line': ' \r\n\r\n',
-    'behind an empty line of LF': `\n${get()}`,
-    'text before the method': `Some text${get()}`,
+    'behind an empty line of LF': `\n${rawGetRequest()}`,
+    'text before the method': `Some text${rawGetRequest()}`,
   }),
-  ...casesWithRule('9112 3', refused, {
+  ...conformanceCasesForRfcRule('9112 3', badRequestOutcome, {
     'two spaces behind the method': line('GET  /probe HTTP/1.1'),
     'two spaces behind the target': line('GET /probe  HTTP/1.1'),
     'space behind the version': line('GET /probe HTTP/1.1 '),
@@ -57,7 +57,7 @@ export const requestLineCases: readonly ConformanceCase[] = [
     binary: '\x16\x03\x01\x00\xa5\x80\xff\x00\r\n\r\n',
     JSON: '{"a":1}\r\n\r\n',
   }),
-  ...casesWithRule('9112 3.2', refused, {
+  ...conformanceCasesForRfcRule('9112 3.2', badRequestOutcome, {
     fragment: line('GET /probe#part HTTP/1.1'),
     'no slash before the path': line('GET probe HTTP/1.1'),
     'asterisk with GET': line('GET * HTTP/1.1'),
@@ -68,28 +68,28 @@ export const requestLineCases: readonly ConformanceCase[] = [
     'another scheme': line('GET ftp://probe/probe HTTP/1.1'),
     'a user in the target': line('GET http://me@probe/probe HTTP/1.1'),
   }),
-  ...casesWithRule(
+  ...conformanceCasesForRfcRule(
     '3986 6.2.2',
-    { ...refused, next: undefined },
+    { ...badRequestOutcome, next: undefined },
     {
       'backslash in the path': line('GET /probe\\a HTTP/1.1'),
       'NUL in the path, percent-encoded': line('GET /probe/%00 HTTP/1.1'),
       'path that hides where it leads': line('GET /probe/%2e%2e/%2e%2e/a HTTP/1.1'),
     },
   ),
-  ...casesWithRule(
+  ...conformanceCasesForRfcRule(
     '9112 3.2.4',
     { status: [200, 204], reaches: false, next: 'answered' },
     {
       'asterisk with OPTIONS': line('OPTIONS * HTTP/1.1'),
     },
   ),
-  ...casesWithRule('9112 3.2', isForwarded, {
+  ...conformanceCasesForRfcRule('9112 3.2', forwardedOutcome, {
     'absolute form': line('GET http://probe/probe HTTP/1.1'),
     'line end in the path, percent-encoded': line('GET /probe/%0d%0aX-Test:%20a HTTP/1.1'),
     'absolute form with another host than Host': line('GET http://other.example/probe HTTP/1.1'),
   }),
-  ...casesWithRule('9112 2.3', refused, {
+  ...conformanceCasesForRfcRule('9112 2.3', badRequestOutcome, {
     'no version': 'GET /probe\r\n\r\n',
     'no version behind a space': 'GET /probe \r\n\r\n',
     'version without its minor': line('GET /probe HTTP/1'),
@@ -98,21 +98,27 @@ export const requestLineCases: readonly ConformanceCase[] = [
     'version in small letters': line('GET /probe http/1.1'),
     'version with two digits': line('GET /probe HTTP/1.10'),
   }),
-  ...casesWithRule('9110 15.6.6', refusedWith(505), {
+  ...conformanceCasesForRfcRule('9110 15.6.6', rejectedOutcomeWithStatus(505), {
     'HTTP/9.9': line('GET /probe HTTP/9.9'),
     'HTTP/2.0 without its preface': line('GET /probe HTTP/2.0'),
   }),
-  ...casesWithRule('9113 3.4', refusedWith(400, 505), {
+  ...conformanceCasesForRfcRule('9113 3.4', rejectedOutcomeWithStatus(400, 505), {
     'HTTP/2 with its preface': 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n',
   }),
-  ...casesWithRule('9110 2.5', isForwarded, { 'HTTP/1.2, read as 1.1': line('GET /probe HTTP/1.2') }),
-  ...casesWithRule('9112 9.3', isForwardedThenClosed, {
+  ...conformanceCasesForRfcRule('9110 2.5', forwardedOutcome, {
+    'HTTP/1.2, read as 1.1': line('GET /probe HTTP/1.2'),
+  }),
+  ...conformanceCasesForRfcRule('9112 9.3', forwardedThenClosedOutcome, {
     'HTTP/1.0': line('GET /probe HTTP/1.0'),
     'HTTP/1.0 without Host': rawHttpHead('GET /probe HTTP/1.0'),
-    'Connection: close': get('Connection: close'),
-    'Connection: close, then keep-alive': get('Connection: close', 'Connection: keep-alive'),
+    'Connection: close': rawGetRequest('Connection: close'),
+    'Connection: close, then keep-alive': rawGetRequest('Connection: close', 'Connection: keep-alive'),
   }),
-  ...casesWithRule('9112 9.3', isForwarded, {
-    'HTTP/1.0, kept alive': rawHttpHead('GET /probe HTTP/1.0', probeHostLine, 'Connection: keep-alive'),
+  ...conformanceCasesForRfcRule('9112 9.3', forwardedOutcome, {
+    'HTTP/1.0, kept alive': rawHttpHead(
+      'GET /probe HTTP/1.0',
+      testHostHeaderLine,
+      'Connection: keep-alive',
+    ),
   }),
 ];

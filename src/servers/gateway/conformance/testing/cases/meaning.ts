@@ -1,81 +1,88 @@
 import {
   type ConformanceCase,
-  casesWithRule,
-  get,
-  isForwarded,
-  isForwardedThenClosed,
-  probeHostLine,
+  conformanceCasesForRfcRule,
+  forwardedOutcome,
+  forwardedThenClosedOutcome,
+  rawGetRequest,
   rawHttpHead,
   rawPostRequest,
-  refusedWith,
+  rejectedOutcomeWithStatus,
+  testHostHeaderLine,
 } from '../case.ts';
 
 const upgrade = ['Connection: Upgrade', 'Upgrade: websocket'];
 const webSocket = ['Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==', 'Sec-WebSocket-Version: 13'];
 
-export const semanticsCases: readonly ConformanceCase[] = [
-  ...casesWithRule(
+export const httpSemanticsCases: readonly ConformanceCase[] = [
+  ...conformanceCasesForRfcRule(
     '9110 9.3.6',
-    { ...refusedWith(400, 405, 501), next: undefined },
+    { ...rejectedOutcomeWithStatus(400, 405, 501), next: undefined },
     {
       CONNECT: rawHttpHead('CONNECT other.example:443 HTTP/1.1', 'Host: other.example:443'),
     },
   ),
-  ...casesWithRule(
+  ...conformanceCasesForRfcRule(
     '9110 9.3.8',
-    { ...refusedWith(405, 501), next: undefined },
+    { ...rejectedOutcomeWithStatus(405, 501), next: undefined },
     {
-      TRACE: rawHttpHead('TRACE /probe HTTP/1.1', probeHostLine),
+      TRACE: rawHttpHead('TRACE /probe HTTP/1.1', testHostHeaderLine),
       'TRACE with a secret': rawHttpHead(
         'TRACE /probe HTTP/1.1',
-        probeHostLine,
+        testHostHeaderLine,
         'Authorization: Bearer secret',
       ),
-      'TRACE with a body': `${rawHttpHead('TRACE /probe HTTP/1.1', probeHostLine, 'Content-Length: 5')}hello`,
+      'TRACE with a body': `${rawHttpHead('TRACE /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 5')}hello`,
     },
   ),
-  ...casesWithRule(
+  ...conformanceCasesForRfcRule(
     '9110 9.1',
-    { ...refusedWith(400, 405, 501), next: undefined },
+    { ...rejectedOutcomeWithStatus(400, 405, 501), next: undefined },
     {
-      'method in small letters': rawHttpHead('get /probe HTTP/1.1', probeHostLine),
-      'method that nobody knows': rawHttpHead('FOOBAR /probe HTTP/1.1', probeHostLine),
+      'method in small letters': rawHttpHead('get /probe HTTP/1.1', testHostHeaderLine),
+      'method that nobody knows': rawHttpHead('FOOBAR /probe HTTP/1.1', testHostHeaderLine),
     },
   ),
-  ...casesWithRule('9110 9.3.2', isForwarded, { HEAD: rawHttpHead('HEAD /probe HTTP/1.1', probeHostLine) }),
-  ...casesWithRule('9110 9.3.7', isForwarded, {
-    OPTIONS: rawHttpHead('OPTIONS /probe HTTP/1.1', probeHostLine),
+  ...conformanceCasesForRfcRule('9110 9.3.2', forwardedOutcome, {
+    HEAD: rawHttpHead('HEAD /probe HTTP/1.1', testHostHeaderLine),
   }),
-  ...casesWithRule('9110 10.1.1', isForwarded, {
+  ...conformanceCasesForRfcRule('9110 9.3.7', forwardedOutcome, {
+    OPTIONS: rawHttpHead('OPTIONS /probe HTTP/1.1', testHostHeaderLine),
+  }),
+  ...conformanceCasesForRfcRule('9110 10.1.1', forwardedOutcome, {
     'Expect: 100-continue with its body at once': rawPostRequest(
       'Content-Length: 5',
       'Expect: 100-continue',
     ),
-    'Expect: 100-continue without a body': get('Expect: 100-continue'),
+    'Expect: 100-continue without a body': rawGetRequest('Expect: 100-continue'),
   }),
-  ...casesWithRule('9110 10.1.1', isForwardedThenClosed, {
+  ...conformanceCasesForRfcRule('9110 10.1.1', forwardedThenClosedOutcome, {
     'Expect: 100-continue in HTTP/1.0': rawPostRequest('Content-Length: 5', 'Expect: 100-continue').replace(
       'HTTP/1.1',
       'HTTP/1.0',
     ),
   }),
-  ...casesWithRule('9110 7.8', isForwarded, {
-    'Upgrade that Connection does not name': get('Upgrade: websocket', ...webSocket),
-    'Upgrade to what nobody knows': get('Connection: Upgrade', 'Upgrade: made-up/1.0'),
-    'WebSocket of a version that nobody knows': get(
+  ...conformanceCasesForRfcRule('9110 7.8', forwardedOutcome, {
+    'Upgrade that Connection does not name': rawGetRequest('Upgrade: websocket', ...webSocket),
+    'Upgrade to what nobody knows': rawGetRequest('Connection: Upgrade', 'Upgrade: made-up/1.0'),
+    'WebSocket of a version that nobody knows': rawGetRequest(
       ...upgrade,
       webSocket[0] ?? '',
       'Sec-WebSocket-Version: 99',
     ),
-    'WebSocket by POST': rawHttpHead('POST /probe HTTP/1.1', probeHostLine, ...upgrade, ...webSocket),
+    'WebSocket by POST': rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, ...upgrade, ...webSocket),
   }),
-  ...casesWithRule('9110 7.8', isForwardedThenClosed, {
-    'WebSocket in HTTP/1.0': rawHttpHead('GET /probe HTTP/1.0', probeHostLine, ...upgrade, ...webSocket),
+  ...conformanceCasesForRfcRule('9110 7.8', forwardedThenClosedOutcome, {
+    'WebSocket in HTTP/1.0': rawHttpHead(
+      'GET /probe HTTP/1.0',
+      testHostHeaderLine,
+      ...upgrade,
+      ...webSocket,
+    ),
   }),
-  ...casesWithRule('9110 14.2', isForwarded, {
+  ...conformanceCasesForRfcRule('9110 14.2', forwardedOutcome, {
     'Range with POST': rawPostRequest('Content-Length: 5', 'Range: bytes=0-10'),
   }),
-  ...casesWithRule('9110 8.3', isForwarded, {
+  ...conformanceCasesForRfcRule('9110 8.3', forwardedOutcome, {
     'two types': rawPostRequest('Content-Length: 5', 'Content-Type: text/plain', 'Content-Type: text/html'),
     'a type that nobody knows': rawPostRequest('Content-Length: 5', 'Content-Type: application/x-nonsense'),
   }),
