@@ -2,6 +2,13 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, type Server } from 'node:net';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 
+/**
+ * How many connections may wait to be accepted, if the kernel allows as many. Node accepts one in each turn
+ * of the event loop, so a busy process soon exceeds the default of 511. The kernel then drops handshakes, and
+ * clients wait for seconds instead of getting a refusal.
+ */
+const acceptBacklog = 4_096;
+
 /** Listens and returns the port, which is a free one for 0. Throws `failed_precondition` with a remedy. */
 export async function openPort(
   server: Server,
@@ -9,7 +16,7 @@ export async function openPort(
 ): Promise<number> {
   const { host, port, reusePort = false } = place;
   try {
-    server.listen({ host, port, reusePort });
+    server.listen({ host, port, reusePort, backlog: acceptBacklog });
     await once(server, 'listening');
   } catch (cause) {
     throw new HoldfastError('failed_precondition', whyNot(cause, host, port), { cause });

@@ -1,0 +1,25 @@
+import { execFileSync } from 'node:child_process';
+import { createServer } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
+import { openPort } from './open-port.ts';
+
+const connectAll = `
+  const { once } = require('node:events');
+  const { connect } = require('node:net');
+  const sockets = Array.from({ length: 900 }, () => connect(Number(process.argv[1]), '127.0.0.1'));
+  Promise.all(sockets.map((socket) => once(socket, 'connect'))).then(({ length }) => {
+    console.log(length);
+    process.exit();
+  });`;
+
+// Other kernels have a lower bound on the backlog by default.
+it.runIf(process.platform === 'linux')('queues 900 connections while the process is busy', async () => {
+  const server = createServer((socket) => socket.destroy());
+  onTestFinished(() => void server.close());
+  const port = await openPort(server, { host: '127.0.0.1', port: 0 });
+
+  // The synchronous call keeps this process from accepting any connection.
+  const output = execFileSync(process.execPath, ['-e', connectAll, String(port)], { timeout: 15_000 });
+
+  expect(Number(output)).toBe(900);
+});
