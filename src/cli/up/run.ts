@@ -16,15 +16,7 @@ import { type LaunchSettings, telemetryVariables } from '../../operations/topolo
 import { listSystemDrills } from '../drill/plan.ts';
 import { commandError, exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import { processTable } from '../terminal/process-table.ts';
-import {
-  describeReadyProcesses,
-  describeSlowStartup,
-  describeStoppedProcesses,
-  formatDuration,
-  supervisorReportText,
-} from './core/describe.ts';
-import { suggestedCommands } from './core/proposals.ts';
+import { describeSlowStartup, describeStoppedProcesses, supervisorReportText } from './core/describe.ts';
 import { isRoutineStartupLine } from './core/start-noise.ts';
 import type { SupervisorReport } from './core/supervisor.ts';
 import type { DevelopmentMode } from './development.ts';
@@ -48,6 +40,7 @@ import {
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { listenHostOf } from './network.ts';
 import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
+import { StartupOutput } from './startup-output.ts';
 
 /** One run of `holdfast up`. It wires the components together and decides when to shut down. */
 export class TopologyRun {
@@ -59,17 +52,11 @@ export class TopologyRun {
   readonly #fleet: ProcessFleet;
   readonly #drills: DrillCoordinator;
   readonly #ejector: InstanceEjector;
+  readonly #startupOutput: StartupOutput;
   readonly #stopped = Promise.withResolvers<ShutdownResponse>();
   #draining = false;
   #killed = false;
   #failed = false;
-  /** Whether the status table has been printed. After that, every change is logged. */
-  #shown = false;
-  /**
-   * True if some processes were not ready when the status table was printed, so the suggested commands are
-   * still to be shown.
-   */
-  #areSuggestionsDue = false;
   /** The console's access token. */
   readonly #token: string;
   readonly #controlKey: string;
@@ -117,6 +104,14 @@ export class TopologyRun {
       report: (spec, report, reason) => this.#report(spec, report, reason),
       deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
     });
+    this.#startupOutput = new StartupOutput(options, {
+      fleet: this.#fleet,
+      development,
+      consoleAddress: () => this.#consoleAddress(),
+      onAllReady: () => {
+        if (options.demo) void this.#runDemos();
+      },
+    });
     this.#ejector = new InstanceEjector(clusterKey);
     const injector = new FaultInjector(clusterKey);
     this.#drills = new DrillCoordinator({
@@ -149,7 +144,7 @@ export class TopologyRun {
       await Promise.race([this.#fleet.settled(limits.slowStartMaxMs), this.#stopped.promise]);
     }
     if (!this.#draining) {
-      this.#showTable();
+      this.#startupOutput.showTable();
       void this.#log.ownLogs.open(telemetryVariables(this.#settings));
       await this.#development.watch(
         this.#fleet,
@@ -174,11 +169,10 @@ export class TopologyRun {
     // Only the first exit of a crash loop is recorded.
     if (isCrash && report.againInMs === limits.backoffFirstMs)
       this.#remember('died', `${spec.instance} crashed and was restarted`);
-    if (report.kind === 'ready' && !this.#shown && report.restarts === 0) return;
+    if (report.kind === 'ready' && !this.#startupOutput.isTableShown && report.restarts === 0) return;
     const level = isCrash || report.kind === 'drain-timeout' ? 'warn' : 'info';
     this.#log.own(supervisorReportText(spec.instance, report, reason), spec, level);
-    if (this.#areSuggestionsDue && this.#fleet.rows().every(({ state }) => state === 'ready'))
-      this.#showSuggestions();
+    this.#startupOutput.showSuggestionsIfDue();
   }
 
   /**
@@ -197,7 +191,7 @@ export class TopologyRun {
   /** Until the status table is printed, only lines that need attention are shown. Log files get all lines. */
   #toShow(lines: readonly string[]): readonly string[] {
     const { verbose, out } = this.#options;
-    if (this.#shown || this.#draining || verbose) return lines;
+    if (this.#startupOutput.isTableShown || this.#draining || verbose) return lines;
     const options = { collector: this.#settings.collector, keepsPort: !out.terminal };
     return lines.filter((line) => !isRoutineStartupLine(line, options));
   }
@@ -281,47 +275,6 @@ export class TopologyRun {
     return missing.length > 0 && missing.every(({ state, problem }) => state === 'starting' && !problem);
   }
 
-  /** Prints the table once. Instances that become ready later are logged. */
-  #showTable(): void {
-    this.#shown = true;
-    const { out } = this.#options;
-    const rows = this.#fleet.rows();
-    out.line();
-    out.lines(processTable(out, rows, { detailed: false, wallMs: Date.now(), indent: '  ' }));
-    const missing = rows.filter(({ state }) => state !== 'ready').map(({ instance }) => instance);
-    this.#areSuggestionsDue = missing.length > 0;
-    if (this.#areSuggestionsDue) {
-      out.lines([
-        '',
-        `${describeReadyProcesses(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`,
-      ]);
-      this.#showNextSteps();
-    } else this.#showSuggestions();
-  }
-
-  /** Prints the suggested commands, once all processes are ready. */
-  #showSuggestions(): void {
-    this.#areSuggestionsDue = false;
-    const { out, demo } = this.#options;
-    out.line();
-    out.line(
-      `All ${this.#fleet.members.length} are ready after ${formatDuration(performance.now())}. Try:`,
-    );
-    for (const line of this.#suggestions()) out.exact(`  ${line}`);
-    this.#showNextSteps();
-    if (demo) void this.#runDemos();
-  }
-
-  /** Prints the next steps. */
-  #showNextSteps(): void {
-    const { out } = this.#options;
-    const address = this.#consoleAddress();
-    if (address !== null) out.line(`See it all: ${address}`);
-    if (this.#development.inspection) out.line(this.#development.inspection.text);
-    out.line('Ctrl-C stops everything. From a second terminal: npx holdfast ps, npx holdfast --help');
-    out.line();
-  }
-
   #runDemos(): Promise<void> {
     const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
@@ -338,18 +291,6 @@ export class TopologyRun {
       print: (line) => this.#log.own(line),
       isStopping: () => this.#draining,
     });
-  }
-
-  /** Returns the commands that the systems suggest, or else one for a route of the gateway. */
-  #suggestions(): string[] {
-    const { systems, gateway } = this.#options.topology;
-    const { specs } = this.#development;
-    const written = systems.flatMap((system) => system.try);
-    const proposed = suggestedCommands(written, specs);
-    if (proposed.length > 0) return proposed;
-    const prefixes = gateway.routes.flatMap(({ prefix }) => prefix ?? []);
-    const route = prefixes.slice(0, 1).map((prefix) => `curl {gateway}${prefix}/health`);
-    return [...suggestedCommands(route, specs), 'npx holdfast ps'].slice(0, 1);
   }
 
   #signalled(signal: StopSignal): void {

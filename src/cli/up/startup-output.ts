@@ -1,0 +1,96 @@
+import { processTable } from '../terminal/process-table.ts';
+import { describeReadyProcesses, formatDuration } from './core/describe.ts';
+import { suggestedCommands } from './core/proposals.ts';
+import type { DevelopmentMode } from './development.ts';
+import type { ProcessFleet } from './driver/fleet.ts';
+import type { UpOptions } from './options.ts';
+
+interface StartupOutputDependencies {
+  readonly fleet: ProcessFleet;
+  readonly development: DevelopmentMode;
+  /** Returns the console's URL, or null if the run has no console. */
+  readonly consoleAddress: () => string | null;
+  /** Is called once, after the suggested commands have been printed. */
+  readonly onAllReady: () => void;
+}
+
+/** What `holdfast up` prints when startup ends: the status table, suggested commands and next steps. */
+export class StartupOutput {
+  readonly #options: UpOptions;
+  readonly #dependencies: StartupOutputDependencies;
+  #isTableShown = false;
+  /**
+   * True if some processes were not ready when the status table was printed, so the suggested commands are
+   * still to be shown.
+   */
+  #areSuggestionsDue = false;
+
+  constructor(options: UpOptions, dependencies: StartupOutputDependencies) {
+    this.#options = options;
+    this.#dependencies = dependencies;
+  }
+
+  /** Whether the status table has been printed. After that, every change is logged. */
+  get isTableShown(): boolean {
+    return this.#isTableShown;
+  }
+
+  /** Prints the table once. Instances that become ready later are logged. */
+  showTable(): void {
+    this.#isTableShown = true;
+    const { out } = this.#options;
+    const rows = this.#dependencies.fleet.rows();
+    out.line();
+    out.lines(processTable(out, rows, { detailed: false, wallMs: Date.now(), indent: '  ' }));
+
+    const missing = rows.filter(({ state }) => state !== 'ready').map(({ instance }) => instance);
+    this.#areSuggestionsDue = missing.length > 0;
+    if (this.#areSuggestionsDue) {
+      out.lines([
+        '',
+        `${describeReadyProcesses(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`,
+      ]);
+      this.#showNextSteps();
+    } else this.#showSuggestions();
+  }
+
+  /** Prints the suggested commands if the table came without them and all processes are ready now. */
+  showSuggestionsIfDue(): void {
+    const { fleet } = this.#dependencies;
+    if (this.#areSuggestionsDue && fleet.rows().every(({ state }) => state === 'ready'))
+      this.#showSuggestions();
+  }
+
+  #showSuggestions(): void {
+    this.#areSuggestionsDue = false;
+    const { out } = this.#options;
+    const { fleet, onAllReady } = this.#dependencies;
+    out.line();
+    out.line(`All ${fleet.members.length} are ready after ${formatDuration(performance.now())}. Try:`);
+    for (const line of this.#suggestions()) out.exact(`  ${line}`);
+    this.#showNextSteps();
+    onAllReady();
+  }
+
+  #showNextSteps(): void {
+    const { out } = this.#options;
+    const { development, consoleAddress } = this.#dependencies;
+    const address = consoleAddress();
+    if (address !== null) out.line(`See it all: ${address}`);
+    if (development.inspection) out.line(development.inspection.text);
+    out.line('Ctrl-C stops everything. From a second terminal: npx holdfast ps, npx holdfast --help');
+    out.line();
+  }
+
+  /** Returns the commands that the systems suggest, or else one for a route of the gateway. */
+  #suggestions(): string[] {
+    const { systems, gateway } = this.#options.topology;
+    const { specs } = this.#dependencies.development;
+    const written = systems.flatMap((system) => system.try);
+    const proposed = suggestedCommands(written, specs);
+    if (proposed.length > 0) return proposed;
+    const prefixes = gateway.routes.flatMap(({ prefix }) => prefix ?? []);
+    const route = prefixes.slice(0, 1).map((prefix) => `curl {gateway}${prefix}/health`);
+    return [...suggestedCommands(route, specs), 'npx holdfast ps'].slice(0, 1);
+  }
+}
