@@ -52,15 +52,7 @@ export async function benchJobs(): Promise<void> {
     lines: names.map((name) => `- ${name}: ${p50Ms[name]?.toFixed(1)} ms`),
   });
   const latency = Number(p50Ms.holdfast) / Math.min(...peers.map((name) => Number(p50Ms[name])));
-  const crowded = await withLoad('holdfast', (empty) =>
-    withLoad('holdfast', async (full) => {
-      await full.addWaiting();
-      return runBenchmarkRounds(['empty', 'crowded'], 2 * rounds, (kind) =>
-        (kind === 'empty' ? empty : full).throughput(100),
-      );
-    }),
-  );
-  const { ratio } = must(summaryRows(crowded, 'empty').at(-1), 'a row');
+  const ratio = await measureCrowdedRatio();
   const percent = (share: number): string => `${(share * 100).toFixed(2)} %`;
   targets.push(
     formatBenchmarkTarget(
@@ -84,6 +76,19 @@ export async function benchJobs(): Promise<void> {
     { title: 'Targets', lines: targets },
     { title: 'Method', lines: method },
   ]);
+}
+
+/** Returns the throughput beside many waiting jobs, as a share of the throughput of an empty queue. */
+async function measureCrowdedRatio(): Promise<number> {
+  const crowded = await withLoad('holdfast', (empty) =>
+    withLoad('holdfast', async (full) => {
+      await full.addWaiting();
+      return runBenchmarkRounds(['empty', 'crowded'], 2 * rounds, (kind) =>
+        (kind === 'empty' ? empty : full).throughput(100),
+      );
+    }),
+  );
+  return must(summaryRows(crowded, 'empty').at(-1), 'a row').ratio;
 }
 
 const method = [

@@ -10,7 +10,7 @@ import { type Machine, ServiceProcess } from '../application/service/testing/ind
 import { Network } from '../application/service/testing/netns/index.ts';
 import { clusterServerName } from '../foundation/tls/index.ts';
 import { TestCertificateAuthority } from '../foundation/tls/testing/index.ts';
-import { fillVariables, resolveTopology } from '../operations/topology/index.ts';
+import { fillVariables, resolveTopology, type Topology } from '../operations/topology/index.ts';
 
 const startMs = 120_000;
 /** The load runs this long on each version of the certificates; a reload takes at most a second. */
@@ -21,6 +21,14 @@ async function bothSystems() {
     (await import(new URL(`../../systems/${name}/system.ts`, import.meta.url).href)).default;
   const systems = [await load('barbershop'), await load('toystore')];
   return resolveTopology({ systems, console: false });
+}
+
+/** Assigns the processes to the first three machines in turn. */
+function placeProcesses(topology: Topology, network: Network) {
+  return topology.processes.map((spec, index) => {
+    const machine = { ...network.machines[index % 3], port: spec.port } as Machine;
+    return { spec, machine, service: spec.service, name: spec.instance, host: machine.ip, port: spec.port };
+  });
 }
 
 /** Spreads both systems over three machines. A fourth has the clients. */
@@ -39,10 +47,7 @@ async function startCluster(isSecure: boolean) {
   });
   const stopCapture = await network.capture();
   const topology = await bothSystems();
-  const places = topology.processes.map((spec, index) => {
-    const machine = { ...network.machines[index % 3], port: spec.port } as Machine;
-    return { spec, machine, service: spec.service, name: spec.instance, host: machine.ip, port: spec.port };
-  });
+  const places = placeProcesses(topology, network);
   const addressesOf = (service: string) =>
     places.flatMap((each) => (each.service === service ? `${each.host}:${each.port}` : [])).join();
   const secrets = {

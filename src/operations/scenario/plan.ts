@@ -98,7 +98,6 @@ export async function planSimulation(
         ['registry', 'service', 'gateway'].includes(role) && !without.includes(service),
     )
     .map((spec, index) => ({ ...spec, port: spec.port || firstInstancePort + index }));
-  const inherited = { ...(file && envFileBeside(file)), ...process.env };
   const settings: LaunchSettings = {
     host: '127.0.0.1',
     clusterKey,
@@ -112,13 +111,7 @@ export async function planSimulation(
     registries: specs
       .filter(({ role }) => role === 'registry')
       .map(({ port }) => `http://127.0.0.1:${port}`),
-    environment: {
-      ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !notInherited.test(name))),
-      ...((options.redis ?? 'REDIS_URL' in inherited) && { REDIS_URL: simulatedRedisUrl }),
-      LOG_LEVEL: 'warn',
-      LOG_FORMAT: 'text',
-      HOLDFAST_WORKERS: '1',
-    },
+    environment: simulatedEnvironment(options, file),
   };
 
   const starts = nodeStarts(specs, options, settings.workingFolder);
@@ -152,10 +145,24 @@ export async function planSimulation(
   };
 }
 
+/** Returns the variables that every service starts with. Most come from this process and from `.env`. */
+function simulatedEnvironment(
+  { redis }: PlanOptions,
+  configFile: string | undefined,
+): LaunchSettings['environment'] {
+  const inherited = { ...(configFile && envFileBeside(configFile)), ...process.env };
+  return {
+    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !notInherited.test(name))),
+    ...((redis ?? 'REDIS_URL' in inherited) && { REDIS_URL: simulatedRedisUrl }),
+    LOG_LEVEL: 'warn',
+    LOG_FORMAT: 'text',
+    HOLDFAST_WORKERS: '1',
+  };
+}
+
 const startServer: SimulationPlan['startServer'] = async (kind) => {
-  const { startTemporaryPostgres: startPrivatePostgres, startTemporaryRedis: startPrivateRedis } =
-    await import('../engines/index.ts');
-  return kind === 'postgres' ? startPrivatePostgres() : startPrivateRedis();
+  const { startTemporaryPostgres, startTemporaryRedis } = await import('../engines/index.ts');
+  return kind === 'postgres' ? startTemporaryPostgres() : startTemporaryRedis();
 };
 
 function serviceProgram(spec: Spec, settings: LaunchSettings, options: PlanOptions): SimulatedProgram {

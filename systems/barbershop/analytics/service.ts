@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { implement, variable } from 'holdfast';
+import type { ServiceContext } from 'holdfast/service';
 import { createGrpcUserLookup } from '../chat/people.ts';
 import { AnalyticsApi, BarberMetrics, BarberRow } from '../contracts/analytics.ts';
 import { detailErrorBody, handleStatusRequest } from '../responses.ts';
@@ -24,18 +25,7 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
       chat: {},
       booking: {},
     },
-    async start(context) {
-      const file = join(context.env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
-      const check = createGrpcUserLookup(context);
-      const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
-        holder: async (token, isDirect) => (isDirect ? check(token.id) : token),
-      });
-      const warehouse = await Warehouse.open(file, context.config.WAREHOUSE_MEMORY_MB);
-      const gate = new RollingUpgradeGate(context.discovery);
-      const etl = new EtlPipeline({ warehouse, checkpoints: await warehouse.checkpoints(), gate }, context);
-      context.onDrain(() => void etl.close());
-      return { identities, warehouse, gate, etl };
-    },
+    start: (context) => openAnalytics(context, context.config.WAREHOUSE_MEMORY_MB),
     async stop({ identities, warehouse, gate, etl }) {
       await etl.close();
       identities.close();
@@ -85,4 +75,18 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
     },
     http: (app, context) => addEtlAdminRoutes(app, context.state, context),
   });
+}
+
+/** Opens the warehouse and what works on it. The ETL stops as soon as the service drains. */
+async function openAnalytics(context: ServiceContext, warehouseMemoryMb: number) {
+  const file = join(context.env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
+  const check = createGrpcUserLookup(context);
+  const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
+    holder: async (token, isDirect) => (isDirect ? check(token.id) : token),
+  });
+  const warehouse = await Warehouse.open(file, warehouseMemoryMb);
+  const gate = new RollingUpgradeGate(context.discovery);
+  const etl = new EtlPipeline({ warehouse, checkpoints: await warehouse.checkpoints(), gate }, context);
+  context.onDrain(() => void etl.close());
+  return { identities, warehouse, gate, etl };
 }
