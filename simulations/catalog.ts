@@ -1,22 +1,13 @@
 import type { Scenario } from 'holdfast/simulator';
-import { upstreamCallMutants as callsMutants } from './scenarios/calls/mutants.ts';
+import { upstreamCallMutants } from './scenarios/calls/mutants.ts';
 import { callsScenario } from './scenarios/calls/scenario.ts';
-import {
-  causalCheckFailureTexts,
-  causalStoreMutants as causalMutants,
-} from './scenarios/causal/mutants.ts';
+import { causalCheckFailureTexts, causalStoreMutants } from './scenarios/causal/mutants.ts';
 import { causalScenario } from './scenarios/causal/scenario.ts';
-import {
-  raftCheckFailureTexts as logFindings,
-  replicatedLogMutants as logMutants,
-} from './scenarios/log/mutants.ts';
+import { raftCheckFailureTexts, replicatedLogMutants } from './scenarios/log/mutants.ts';
 import { replicatedLogScenario } from './scenarios/log/scenario.ts';
 import { type RegistryBug, registryBugs } from './scenarios/registry/bugs.ts';
 import { registryScenario } from './scenarios/registry/scenario.ts';
-import {
-  toystoreCheckFailureTexts as toystoreFindings,
-  mutants as toystoreMutants,
-} from './scenarios/toystore/mutants.ts';
+import { toystoreCheckFailureTexts, mutants as toystoreMutants } from './scenarios/toystore/mutants.ts';
 import { toystoreScenario } from './scenarios/toystore/scenario.ts';
 
 /** A scenario with a mistake planted in it: some seed must make it fail, or the scenario proves nothing. */
@@ -41,25 +32,25 @@ export const plantedBugScenarios: readonly PlantedBugScenario[] = [
     scenario: registryScenario(name as RegistryBug),
     bug,
   })),
-  ...callsMutants.map((mutant) => ({
+  ...upstreamCallMutants.map((mutant) => ({
     scenario: callsScenario(mutant),
     bug: mutant.bug,
     foundBy: `${mutant.rule}: `,
   })),
-  ...causalMutants.map((mutant) => ({
+  ...causalStoreMutants.map((mutant) => ({
     scenario: causalScenario(mutant),
     bug: mutant.bug,
     foundBy: causalCheckFailureTexts[mutant.foundBy],
   })),
-  ...logMutants.map((mutant) => ({
+  ...replicatedLogMutants.map((mutant) => ({
     scenario: replicatedLogScenario(mutant),
     bug: mutant.bug,
-    foundBy: logFindings[mutant.foundBy],
+    foundBy: raftCheckFailureTexts[mutant.foundBy],
   })),
   ...toystoreMutants.map((mutant) => ({
     scenario: toystoreScenario(mutant),
     bug: mutant.bug,
-    foundBy: toystoreFindings[mutant.foundBy],
+    foundBy: toystoreCheckFailureTexts[mutant.foundBy],
   })),
 ];
 

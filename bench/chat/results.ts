@@ -100,18 +100,9 @@ const loadLine = (before: number): string =>
   `On ${availableParallelism()} processors the load average was ${before.toFixed(1)} before the bench.`;
 
 function method(folder: string): readonly string[] {
-  const {
-    chatRoundCount: rounds,
-    latencyRounds,
-    latencyCpuUtilization: loadShare,
-    signInClients,
-    tokenCheckClientCount: checkClients,
-  } = settings;
-  const {
-    accountLoadSeconds: accountSeconds,
-    pendingMessageCount,
-    storageRoundCount: storingRounds,
-  } = settings;
+  const { chatRoundCount, latencyRounds, latencyCpuUtilization } = settings;
+  const { accountLoadSeconds, signInClients, tokenCheckClientCount } = settings;
+  const { pendingMessageCount, storageRoundCount } = settings;
   const [warmupS, measuredS, storingS] = [
     settings.warmupMs,
     settings.chatMeasurementMs,
@@ -126,17 +117,19 @@ function method(folder: string): readonly string[] {
     'memory, its SQLite has no file, so that nothing outlasts the process; else a message is on the disk',
     'before anybody gets it.',
     'CPU is user and system time of the server over the delivered messages:',
-    `${warmupS} s to warm up, then ${rounds} rounds of ${measuredS} s, each beginning with the next server;`,
+    `${warmupS} s to warm up, then ${chatRoundCount} rounds of ${measuredS} s, ` +
+      'each beginning with the next server;',
     'medians, and ratios within a round.',
-    `At half load each gets as many messages as take ${loadShare * 100} % of a processor by that. Time`,
+    `At half load each gets as many messages as take ${latencyCpuUtilization * 100} % ` +
+      'of a processor by that. Time',
     'runs from when a message was due until a member had it: medians of',
     `${latencyRounds} rounds of ${measuredS} s.`,
-    `Accounts: load from wrk for ${accountSeconds} s, ${signInClients} clients who sign in,`,
-    `${checkClients} clients that have authen verify a token.`,
+    `Accounts: load from wrk for ${accountLoadSeconds} s, ${signInClients} clients who sign in,`,
+    `${tokenCheckClientCount} clients that have authen verify a token.`,
     `Storage: ${pendingMessageCount} messages wait at any time, of 100 chats.`,
     'Those that come while the database',
     'writes share the next transaction, as in the service. Medians of',
-    `${storingRounds} rounds of ${storingS} s.`,
+    `${storageRoundCount} rounds of ${storingS} s.`,
     `Data is on ${fileSystemOf(folder)}; PostgreSQL is the one that tests use, with its own settings.`,
   ];
 }

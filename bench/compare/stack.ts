@@ -21,7 +21,7 @@ export class FrameworkProcesses {
     this.#ports = ports;
   }
 
-  /** Starts the first `count` of `roles`. */
+  /** Starts the first `count` of `benchProcessRoles`. */
   static async start(name: string, count: number): Promise<FrameworkProcesses> {
     const stack = new FrameworkProcesses(name, await freePorts(benchProcessRoles.length + 3));
     try {

@@ -7,8 +7,8 @@ export type EchoMessage = z.infer<typeof EchoMessage>;
 export const benchProcessRoles = ['back', 'back', 'front', 'gateway'] as const;
 
 /**
- * A process is started with its role, its index, and the ports of all: those of `roles` in order, one more
- * for the gateway's peers, the caller's, and the registry's.
+ * A process is started with its role, its index, and the ports of all: those of `benchProcessRoles` in order,
+ * one more for the gateway's peers, the caller's, and the registry's.
  */
 export function readProcessRoleAndPorts(): { role: string; index: number; port: number; ports: number[] } {
   const [role = '', ...numbers] = process.argv.slice(2);

@@ -61,9 +61,11 @@ export async function benchEndpoints(): Promise<void> {
 
 const method = [
   `\`npm run bench -- endpoints\`. wrk with ${load.connections} connections loads the servers in turns of`,
-  `${interleavedLoadSliceMs} ms. After one round of warm-up, medians of ${rounds} rounds of ${load.seconds} s for each.`,
+  `${interleavedLoadSliceMs} ms. After one round of warm-up, ` +
+    `medians of ${rounds} rounds of ${load.seconds} s for each.`,
   'Both validate input and output with the same zod schemas, and send the same Kysely queries to a table',
-  `of ${articleCount} rows, in databases of one PostgreSQL server without fsync. Holdfast registers and exports`,
+  `of ${articleCount} rows, in databases of one PostgreSQL server without fsync. ` +
+    'Holdfast registers and exports',
   "telemetry, and its transaction is serializable where Fastify's is read committed. CPU time is the Node",
   "process's alone. Both prepare their statements, and Fastify has response schemas, as its docs advise.",
 ];

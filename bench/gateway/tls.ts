@@ -61,7 +61,8 @@ export async function benchGatewayTls(): Promise<void> {
     }
     const method =
       `One worker each, TLS 1.3, a P-256 certificate, plain HTTP to the upstream. wrk with ${connections} ` +
-      `connections, the median of ${gatewayRoundCount} rounds of ${gatewayMeasurementSeconds} s. wrk may resume TLS sessions.`;
+      `connections, the median of ${gatewayRoundCount} rounds of ${gatewayMeasurementSeconds} s. ` +
+      'wrk may resume TLS sessions.';
     writeBenchmarkReport('gateway-tls', [...sections, { title: 'Method', lines: [method] }]);
   } finally {
     await Promise.all([upstream, ...Object.values(running)].map((child) => child.stop()));

@@ -13,36 +13,39 @@ export function describeGrowthMethodology(measured: readonly ParameterSweepResul
 }
 
 function setting(): string {
-  const writesPerS = (defaultGrowthWorkload.requestsPerS * defaultGrowthWorkload.writeShare) / 2;
+  const { replicas, clients, restarts } = baselineGrowthParameters;
+  const { requestsPerS, writeShare, keys, valueCharacters } = defaultGrowthWorkload;
+  const writesPerS = (requestsPerS * writeShare) / 2;
   return `
     \`npm run bench -- growth\`. The causal store as it is, journals and links included, on the
     simulator: virtual time, links of 0.2 to 1 ms, disks of 0.05 to 0.5 ms, no faults but the restarts.
     The same seeds give the same figures on any machine. Three things are varied, each alone, from
-    ${baselineGrowthParameters.replicas} replicas, ${baselineGrowthParameters.clients} clients and ${baselineGrowthParameters.restarts} restarts.
-    The load is the same everywhere: ${defaultGrowthWorkload.requestsPerS} requests a second
+    ${replicas} replicas, ${clients} clients and ${restarts} restarts.
+    The load is the same everywhere: ${requestsPerS} requests a second
     of all clients together, at random intervals,
     each from a random client to a random replica with the token the client got last. Every other client
-    only reads; of the others' requests ${defaultGrowthWorkload.writeShare * 100} % are writes, so there are ${writesPerS}
-    writes a second. ${defaultGrowthWorkload.keys.toLocaleString('en')} keys, random ones; values of
-    ${defaultGrowthWorkload.valueCharacters + 2} bytes; a write is acknowledged by one disk unless said otherwise. The way
+    only reads; of the others' requests ${writeShare * 100} % are writes, so there are ${writesPerS}
+    writes a second. ${keys.toLocaleString('en')} keys, random ones; values of
+    ${valueCharacters + 2} bytes; a write is acknowledged by one disk unless said otherwise. The way
     between clients and replicas takes no time and is not counted.`;
 }
 
 function phases(measured: readonly ParameterSweepResults[]): string {
+  const { warmupMs, settledMs, measuredMs, calmMs, idleMs, readingMs } = defaultGrowthWorkload;
   const all = measured.flatMap(({ figures }) => figures);
   const spread = Math.max(...all.map((each) => each.spread)) * 100;
   const failures = all.reduce((sum, each) => sum + each.failures, 0);
   const inS = (ms: number): string => `${ms / 1_000} s`;
   return `
-    Each run: ${inS(defaultGrowthWorkload.warmupMs)} of load to warm up, or longer until each client has made
-    ${requestsPerClient} requests on average. The restarts are spread over it up to ${inS(defaultGrowthWorkload.settledMs)}
+    Each run: ${inS(warmupMs)} of load to warm up, or longer until each client has made
+    ${requestsPerClient} requests on average. The restarts are spread over it up to ${inS(settledMs)}
     before its end: the process is killed, and started again 0.1 s later; replicas take turns. Then
-    ${inS(defaultGrowthWorkload.measuredMs)} measured, ${inS(defaultGrowthWorkload.calmMs)} without load, ${inS(defaultGrowthWorkload.idleMs)} of idling
-    measured, and ${inS(defaultGrowthWorkload.readingMs)}, or as long as ${requestsPerClient} requests of each take, in which
+    ${inS(measuredMs)} measured, ${inS(calmMs)} without load, ${inS(idleMs)} of idling
+    measured, and ${inS(readingMs)}, or as long as ${requestsPerClient} requests of each take, in which
     new clients read and nobody writes ("readers"): their tokens name nothing but what incarnations have
-    left behind. Seeds ${growthSeeds.join(' and ')}: tokens of both together, bytes on average; bytes per write
-    differ by ${spread.toFixed(1)} % between them at most. Requests that failed or were not covered in
-    time: ${failures}.`;
+    left behind. Seeds ${growthSeeds.join(' and ')}: tokens of both together, bytes on average; bytes
+    per write differ by ${spread.toFixed(1)} % between them at most. Requests that failed or were not
+    covered in time: ${failures}.`;
 }
 
 const counted = `

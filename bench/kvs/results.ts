@@ -75,14 +75,17 @@ function method(idle: Readonly<Record<string, number>>): readonly string[] {
     `distribution's version, not the latest) and one ${programVersionOf('redis-server')} run throughout on`,
     'loopback, as separate processes with their defaults (Redis: `appendonly yes`, `appendfsync always`).',
     `When idle they use this share of one core: ${idling.join(', ')}.`,
-    `There are ${throughputDataset.keys.toLocaleString('en')} keys with values of ${throughputDataset.valueBytes} characters.`,
+    `There are ${throughputDataset.keys.toLocaleString('en')} keys ` +
+      `with values of ${throughputDataset.valueBytes} characters.`,
     ...loadGeneratorDescription,
     'Causal metadata is carried per wrk thread, not per connection. Redis load comes from redis-benchmark,',
     'with random keys, one fixed value, and a request count that a pilot run fits to the measured period.',
     'Each connection has one request in flight, except in the row with one connection per server, where',
     'requests share an HTTP/2 connection as those of a Go client do.',
-    `Each candidate warms up for ${warmupSeconds} s per operation, then runs once in each of ${throughputRoundCount}`,
-    `rounds of ${throughputRunSeconds} s. Each round starts with the next candidate. The tables show medians; ratios are`,
+    `Each candidate warms up for ${warmupSeconds} s per operation, ` +
+      `then runs once in each of ${throughputRoundCount}`,
+    `rounds of ${throughputRunSeconds} s. Each round starts with the next candidate. ` +
+      'The tables show medians; ratios are',
     "taken within a round. CPU is the user and system time of all of a store's processes per operation.",
     'Failed operations do not count towards operations/s. Status 202 is a kvs write that was not confirmed',
     'on both disks in time. Before and after the rounds, 1,000 keys are read, rewritten and read back from',

@@ -28,7 +28,8 @@ export function prepareStoreBenchEnvironment(): StoreBenchEnvironment {
   const describe = (): readonly string[] => [
     `All data is under \`.holdfast\` of the checkout: ${disk}. 256 bytes appended and made durable with`,
     `fdatasync, one after the other, took ${(beforeUs / 1_000).toFixed(2)} ms before and`,
-    `${(measureFsyncLatencyUs(folder) / 1_000).toFixed(2)} ms after (medians). Load average over a minute, on`,
+    `${(measureFsyncLatencyUs(folder) / 1_000).toFixed(2)} ms after (medians). ` +
+      'Load average over a minute, on',
     `${cpus().length} processors: ${atStart.toFixed(1)} before and ${(loadavg()[0] as number).toFixed(1)} at`,
     'the end, servers and load generator included.',
     ...(atStart > cpus().length ? [busy] : []),

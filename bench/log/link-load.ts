@@ -6,12 +6,7 @@ import { type Link, Links, type RequestOutcome } from 'holdfast/link';
 import { must } from 'holdfast/std';
 import { keyValueRequestKinds } from './replica/links.ts';
 import { encodePutCommand } from './replica/values.ts';
-import {
-  linkWarmupMs,
-  logBenchKeyCount,
-  logBenchRunSeconds as measuredSeconds,
-  valueBytes,
-} from './settings.ts';
+import { linkWarmupMs, logBenchKeyCount, logBenchRunSeconds, valueBytes } from './settings.ts';
 
 // A closed loop of writes over link. Its last line of output is a LoadResult in JSON.
 const requestTimeoutMs = 10_000;
@@ -82,7 +77,7 @@ function measure(): void {
     const latencyUs = { p50, p99, p999, max: latencies.max };
     console.log(JSON.stringify({ operations, seconds, cpuUs: user + system, errors, latencyUs }));
     process.exit(0);
-  }, measuredSeconds * 1_000);
+  }, logBenchRunSeconds * 1_000);
 }
 
 function fail(message: string): never {

@@ -75,16 +75,19 @@ function targetLines(contests: ResultsByConcurrency): readonly string[] {
 
 function method(): readonly string[] {
   return [
-    `\`npm run bench -- log\`. Three replicas and three members of ${programVersionOf('etcd')} (the distribution's`,
+    '`npm run bench -- log`. Three replicas and three members of ' +
+      `${programVersionOf('etcd')} (the distribution's`,
     'version, not the latest) run throughout on loopback, as separate processes with their defaults.',
-    `There are ${logBenchKeyCount.toLocaleString('en')} keys with values of ${valueBytes} characters. Only the leader of`,
+    `There are ${logBenchKeyCount.toLocaleString('en')} keys ` +
+      `with values of ${valueBytes} characters. Only the leader of`,
     'the replicated log accepts writes, while an etcd member forwards them. etcd is therefore loaded in',
     'several ways: with a connection per request in flight or a few shared connections, and across all',
     'members or at the leader alone. The fastest way counts. The HTTP row uses a JSON route of',
     '`holdfast/service`. Load over link comes from a Node process with one link, as a service would have;',
     `it warms up for ${linkWarmupMs / 1_000} s in each run.`,
     ...loadGeneratorDescription,
-    `After a warm-up round, each candidate runs once in each of ${logBenchRoundCount} rounds of ${logBenchRunSeconds} s. Each round`,
+    'After a warm-up round, each candidate runs once in each of ' +
+      `${logBenchRoundCount} rounds of ${logBenchRunSeconds} s. Each round`,
     'starts with the next candidate. The tables show medians; ratios are taken within a round. CPU is the',
     "user and system time of all three servers per write; the generator's is listed separately. Failed",
     'writes do not count towards operations/s. At the end, values are read back and must be correct.',

@@ -33,10 +33,13 @@ export function writeRegistryReport(
   const growth = growthOf(ours);
   const verdicts = [...ours.map(({ verdict }) => verdict), comeback.verdict];
   const wire = comeback.streams.outOfOrder + comeback.streams.unexplained;
+  const fewestInstances = registryInstanceCounts[0];
+  const mostInstances = last(registryInstanceCounts);
+
   writeBenchmarkReport('registry', [
     { title: 'Heartbeats, nothing else going on', lines: heartbeatLines(all) },
     {
-      title: `${last(registryInstanceCounts)} instances, ${registryWatcherCount} watchers`,
+      title: `${mostInstances} instances, ${registryWatcherCount} watchers`,
       lines: changeLines(all),
     },
     { title: 'From a change to the watchers', lines: latencyLines(all) },
@@ -50,12 +53,13 @@ export function writeRegistryReport(
           `${verdicts.filter(hasNoWatcherErrors).length} of ${verdicts.length} runs are exact`,
         ),
         formatBenchmarkTarget(
-          `requests and bytes an instance with ${last(registryInstanceCounts)} within a fifth of those with ${registryInstanceCounts[0]}`,
+          `requests and bytes an instance with ${mostInstances} ` +
+            `within a fifth of those with ${fewestInstances}`,
           [growth.requests, growth.bytes].every((ratio) => ratio >= linearMin && ratio <= linearMax),
           `${growth.requests.toFixed(2)} and ${growth.bytes.toFixed(2)}`,
         ),
         formatBenchmarkTarget(
-          `CPU an instance with ${last(registryInstanceCounts)} at most a fifth above that with ${registryInstanceCounts[0]}`,
+          `CPU an instance with ${mostInstances} at most a fifth above that with ${fewestInstances}`,
           growth.cpu <= linearMax,
           growth.cpu.toFixed(2),
         ),
@@ -161,9 +165,9 @@ function comebackLines(comeback: RecoveryResults): string[] {
     `p50 ${quantileMs(latencies, 0.5).toFixed(1)}, p99 ${quantileMs(latencies, 0.99).toFixed(1)}, ` +
     `max ${quantileMs(latencies, 1).toFixed(1)} ms`;
   const { changes, outOfOrder, expired, unexplained } = streams;
+  const isExact = hasNoWatcherErrors(verdict) && outOfOrder + unexplained === 0;
   return [
-    `- Verdict: ${hasNoWatcherErrors(verdict) && outOfOrder + unexplained === 0 ? 'exact' : '**not exact**'}. ` +
-      `${describeVerdict(verdict)}.`,
+    `- Verdict: ${isExact ? 'exact' : '**not exact**'}. ${describeVerdict(verdict)}.`,
     `- On the wire: ${whole(changes)} changes by revision, ${outOfOrder} missed or repeated, ` +
       `${unexplained} keep-alives at a revision that had not come, ${expired} leases run out.`,
     `- Ready again ${whole(awayMs)} ms after the kill; the last client was back at it after ` +
@@ -196,15 +200,18 @@ function method(hasPeer: boolean, loads: readonly number[]): string[] {
       ]
     : ['No peer was installed in this run: `apt-get install etcd-server` puts etcd beside ours.'];
   return [
-    `\`npm run bench -- registry\`. The registry's own process as \`holdfast up\` starts it; ${last(registryInstanceCounts)}`,
+    "`npm run bench -- registry`. The registry's own process as `holdfast up` starts it; " +
+      `${last(registryInstanceCounts)}`,
     'instances in 4 processes, 50 watchers in 2, each instance and each watcher with a client and a',
     'connection of its own, as in a process of its own; all on loopback. Instances go through starting,',
     'ready, draining and gone, and come back with another weight, metadata and incarnation.',
-    `${registryRoundCount} rounds, each beginning with another candidate; windows of ${measurementWindowMs / 1_000} s; medians,`,
+    `${registryRoundCount} rounds, each beginning with another candidate; ` +
+      `windows of ${measurementWindowMs / 1_000} s; medians,`,
     'and ratios within a round.',
     'Bytes are what TCP carries for its users, both ways for heartbeats, to the watchers for changes. CPU is',
     'user and system time of the server process alone, read in ticks of 10 ms. CPU a change is what',
-    `${last(changeRatesPerS)} changes/s add to none, delivery to ${registryWatcherCount} watchers included. Latency runs from the`,
+    `${last(changeRatesPerS)} changes/s add to none, ` +
+      `delivery to ${registryWatcherCount} watchers included. Latency runs from the`,
     "instance's call to the watcher's listener, through 25 watchers in each process: a watcher that is last",
     'there waits for the others, which it would not as a process of its own.',
     'For the verdict every change of every instance is compared with what each watcher saw, and every',

@@ -47,7 +47,8 @@ function write(all: ThroughputSummaryRow[], servers: Readonly<Record<string, Mea
       title: 'Method',
       lines: [
         '`npm run bench -- service`. Each server is a process of its own, with logging off. wrk loads them',
-        `in turns of ${interleavedLoadSliceMs} ms over ${connections} connections, for ${seconds} s each in a round.`,
+        `in turns of ${interleavedLoadSliceMs} ms over ${connections} connections, ` +
+          `for ${seconds} s each in a round.`,
         `Medians of ${rounds} rounds after ${warmups} of warm-up; ratios within a round. CPU is the`,
         "server's user and system time per request. Holdfast is service A of the `echo` system as it ships,",
         'with limits, request context, metrics, and one port for HTTP and gRPC.',

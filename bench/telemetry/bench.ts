@@ -128,7 +128,8 @@ function write(results: ReadonlyMap<string, readonly ThroughputSummaryRow[]>): v
         '`npm run bench -- telemetry`. off: `OTEL_SDK_DISABLED=true`, nothing is counted; a service that',
         'logs writes the same lines. on: as it is by default, with traces, metrics and log lines exported to',
         'a process that only takes them. off, again: the same as off, so its ratios are the error of this',
-        `method. All run at the same time, and wrk loads them in turns of ${interleavedLoadSliceMs} ms over ${connections}`,
+        'method. All run at the same time, and wrk loads them ' +
+          `in turns of ${interleavedLoadSliceMs} ms over ${connections}`,
         `connections: each ${warmups} times for ${warmupSeconds} s to warm up, then for ${seconds} s.`,
         `${rounds} rounds with new processes; medians, and ratios within a round. CPU is that of the`,
         'process, the export included, also between its turns: what telemetry does once a second',

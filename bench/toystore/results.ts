@@ -138,12 +138,12 @@ function targetLines(
 function method(folder: string): readonly string[] {
   const {
     orderRounds,
-    orderRunSeconds: orderSeconds,
+    orderRunSeconds,
     profiledClients,
     profiledSeconds,
-    productReadConnections: readers,
+    productReadConnections,
     readRounds,
-    productReadSeconds: readSeconds,
+    productReadSeconds,
   } = settings;
   return [
     '`npm run bench -- toystore`. The whole store, each part a process of its own with its defaults: front',
@@ -151,11 +151,12 @@ function method(folder: string): readonly string[] {
     `of this machine. Data is on ${fileSystemOf(folder)}; an order is on the disks of two replicas and of`,
     'the catalog before it is acknowledged.',
     'Orders: one piece of a random toy, each client waiting for its order before the next;',
-    `${orderRounds} rounds of ${orderSeconds} s after one to warm up; medians. Processor time is user and`,
+    `${orderRounds} rounds of ${orderRunSeconds} s after one to warm up; medians. Processor time is user and`,
     'system time of each process.',
     `The profile is from a run of its own with ${profiledClients} clients, the second half of`,
     `${profiledSeconds} s: shares of the time in which the main thread was busy.`,
-    `Products: ${readers} connections, ${readRounds} rounds of ${readSeconds} s after one to warm up, each`,
+    `Products: ${productReadConnections} connections, ` +
+      `${readRounds} rounds of ${productReadSeconds} s after one to warm up, each`,
     'beginning with the next server; medians, and ratios within a round. Fastify returns the same JSON from',
     'an object that it has at hand, logging off.',
     'Failover: no other client orders. Before the next leader is killed, the last one is back and has',

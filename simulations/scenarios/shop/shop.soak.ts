@@ -8,8 +8,10 @@ import { collectGarbage, shopServiceModulePaths, shopTemplateUrl } from './set-u
 const seeds = inject('isFull') ? 1_000 : 100;
 
 it(`repeats ${seeds} seeds in a competing process, and keeps memory flat over ${5 * seeds}`, async () => {
-  const program = `import { simulate } from 'holdfast/simulate'; import scenario from '${shopTemplateUrl}scenario.ts';
-    const { traceHash } = await simulate({ ...scenario, ...${JSON.stringify({ services: shopServiceModulePaths, seeds })} });
+  const scenarioUrl = `${shopTemplateUrl}scenario.ts`;
+  const options = JSON.stringify({ services: shopServiceModulePaths, seeds });
+  const program = `import { simulate } from 'holdfast/simulate'; import scenario from '${scenarioUrl}';
+    const { traceHash } = await simulate({ ...scenario, ...${options} });
     console.log(traceHash);`;
   const other = promisify(execFile)(process.execPath, ['--input-type=module', '-e', program]);
   const heapMib = [];

@@ -1,6 +1,6 @@
 import type { Host } from 'holdfast/host';
 import type { Simulation } from 'holdfast/simulator';
-import type { CatalogReservationResult as OrderVerdict } from '../../../systems/toystore/order/core/events.ts';
+import type { CatalogReservationResult } from '../../../systems/toystore/order/core/events.ts';
 import type { CatalogClient } from '../../../systems/toystore/order/order-replica.ts';
 import {
   type CatalogRequest,
@@ -67,7 +67,7 @@ export class SimulatedCatalogClient implements CatalogClient {
   };
 }
 
-function verdictIn(answer: CatalogResponse | undefined): OrderVerdict {
+function verdictIn(answer: CatalogResponse | undefined): CatalogReservationResult {
   switch (answer?.kind) {
     case 'taken':
       return { kind: 'taken' };

@@ -75,7 +75,9 @@ const fixes = [
   {
     bug: 'a pivot whose outcome is unknown is aborted by a later refusal',
     file: 'core/saga.ts',
-    from: 'canStepRefusalAbortSaga(record) && mayHaveIrreversibleEffect(step) && outcome.isConclusive !== true',
+    from:
+      'canStepRefusalAbortSaga(record) && mayHaveIrreversibleEffect(step) && ' +
+      'outcome.isConclusive !== true',
     to: 'false',
     failure: 'A charge stands, and its hold is released.',
     scenario: (library) => ({

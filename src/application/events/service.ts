@@ -45,10 +45,10 @@ export async function enablePublishing<Tables>(
   publishes: readonly EventType[],
   host: Pick<Host, 'clock' | 'random'>,
 ): Promise<void> {
-  const [{ migrateEventTables: migrate }, { outboxWriter }] = await Promise.all([
+  const [{ migrateEventTables }, { outboxWriter }] = await Promise.all([
     import('./schema.ts'),
     import('./producer/outbox.ts'),
   ]);
-  await migrate(database);
+  await migrateEventTables(database);
   database.useOutbox({ add: outboxWriter(database.status().system, publishes, host), committed() {} });
 }

@@ -36,8 +36,8 @@ export async function replicate<State extends object, Command, Result, View, Que
   context: ServiceContext,
   definition: ReplicatedDefinition<State, Command, Result, Query, View>,
 ): Promise<Replicated<Command, Result, Query, View>> {
-  const { JsonStateMachine: JsonMachine } = await import('./json-machine.ts');
-  const machine = new JsonMachine(definition);
+  const { JsonStateMachine } = await import('./json-machine.ts');
+  const machine = new JsonStateMachine(definition);
   const log = await openLog(app, context, { machine });
 
   const guard = { onRequest: context.requireKey };

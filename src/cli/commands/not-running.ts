@@ -37,8 +37,8 @@ export function supervisorNotRunningText(
       );
     case 'unreadable':
       return (
-        `${supervisorPidFilePath(dataFolder)} cannot be read (${describeError(found.error)}), and no running ` +
-        'holdfast up has mended it. Start one with: npx holdfast up'
+        `${supervisorPidFilePath(dataFolder)} cannot be read (${describeError(found.error)}), ` +
+        'and no running holdfast up has mended it. Start one with: npx holdfast up'
       );
   }
 }

@@ -48,7 +48,9 @@ export function clusterTls(variables: NodeJS.Dict<string> = process.env): Cluste
   const files = new CertificateFiles({ cert, key, ca });
   const identity = mode === 'on' ? serviceNameInCertificate(files.current.certificate) : undefined;
   if (mode === 'on' && identity === undefined) {
-    const text = `${cert} is no service's own certificate: ${missingServiceIdentityText}. See: npx holdfast certs -h`;
+    const text =
+      `${cert} is no service's own certificate: ${missingServiceIdentityText}. ` +
+      'See: npx holdfast certs -h';
     throw new HoldfastError('invalid_argument', text);
   }
   cached = { id, tls: { files, name, identity } };

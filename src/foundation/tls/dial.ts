@@ -20,8 +20,8 @@ export type DialOptions = Pick<TcpNetConnectOpts, 'allowHalfOpen' | 'keepAlive' 
 
 /**
  * Connects to a peer: with mutual TLS if this process has certificates, otherwise with plain TCP, or in
- * memory to a service of this process. The socket emits `socketConnectEventName(socket)` once the peer is verified;
- * nothing written to it is sent before that.
+ * memory to a service of this process. The socket emits `socketConnectEventName(socket)` once the peer is
+ * verified; nothing written to it is sent before that.
  */
 export function dial({ host, port, isHttps }: DialTarget, options: DialOptions = {}): Socket {
   if (isLocalHost(host)) return dialLocally({ host, port }, options);

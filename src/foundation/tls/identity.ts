@@ -21,7 +21,8 @@ export function serviceNameInCertificate({
   return name !== undefined && /^[a-z0-9][a-z0-9-]*$/.test(name) ? name : undefined;
 }
 
-export const missingServiceIdentityText = `it does not have exactly one DNS name such as ${serviceIdentityDnsName('orders')}`;
+const exampleDnsName = serviceIdentityDnsName('orders');
+export const missingServiceIdentityText = `it does not have exactly one DNS name such as ${exampleDnsName}`;
 
 /**
  * The peer's identity is stored as a property of the socket, because HTTP/2 exposes its socket only through a

@@ -5,7 +5,8 @@
  * distinguishes it from an application's 421, such as that of a replica that is not the leader.
  *
  * A program that does not know the header usually responds 404 or 405. An instance that is registered with
- * `serviceNameEchoMetadata` echoes the header in those responses, so one without it comes from another program.
+ * `serviceNameEchoMetadata` echoes the header in those responses, so one without it comes from another
+ * program.
  */
 import { authorityOf, Misdirected } from '../../foundation/std/index.ts';
 import type { Outcome } from './core/events.ts';

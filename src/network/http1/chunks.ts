@@ -44,7 +44,7 @@ export class ChunkReader {
 
   /**
    * Passes the chunk data in `bytes`, starting at `from`, to `onData` without copying. Returns the offset at
-   * which the body ends, `httpHeadIncomplete` or `refused`.
+   * which the body ends, `httpHeadIncomplete` or `httpHeadInvalid`.
    */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void): number {
     let at = from;

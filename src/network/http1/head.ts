@@ -83,7 +83,8 @@ export class HttpHeadParser {
   }
 
   /**
-   * Parses `bytes` starting at `from`. Returns the offset of the head's end, `httpHeadIncomplete` or `refused`.
+   * Parses `bytes` starting at `from`. Returns the offset of the head's end, `httpHeadIncomplete` or
+   * `httpHeadInvalid`.
    */
   take(bytes: Buffer, from: number): number {
     if (this.problem !== undefined) return httpHeadInvalid;

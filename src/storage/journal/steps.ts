@@ -9,7 +9,7 @@ type Operation = (done: Done<unknown>) => void;
  */
 export type DiskCoroutine<T> = Generator<Operation, T, DiskOutcome<unknown>>;
 
-/** Thrown inside a `DiskCoroutine` generator when a disk operation fails. `runDiskCoroutine` always catches it. */
+/** Thrown inside a `DiskCoroutine` when a disk operation fails. `runDiskCoroutine` always catches it. */
 export class DiskStepFailure extends Error {
   override readonly name = 'StepFailure';
   readonly failure: DiskFailure;

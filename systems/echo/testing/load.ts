@@ -16,8 +16,8 @@ export function runEchoLoadUntil(url: string, perS: number, stop: Promise<unknow
 }
 
 /**
- * Like `runEchoLoadUntil`, but with POST requests, which must not be retried once sent. The service has no such
- * route, so its 405 proves that the request reached it.
+ * Like `runEchoLoadUntil`, but with POST requests, which must not be retried once sent. The service has no
+ * such route, so its 405 proves that the request reached it.
  */
 export function runPostLoadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
   return sendUntil(perS, stop, async (_, dispatcher) => {

@@ -19,7 +19,7 @@ function summaryOf({ operation, params, hasBody, ...rest }: Binding): OperationS
   const { input, errors = {}, summary, idempotencyKey, timeoutMs } = operation;
   const described = { ...rest, errors: Object.keys(errors), summary };
 
-  // Adds the uploaded files to an input, representing each by the value that `valueFor` returns for it.
+  // `abortable` is ignored, because such an operation still exchanges plain JSON that the console can send.
   if (needsHttpTransport({ ...operation, abortable: false })) return described;
 
   const hasKeyHeader = idempotencyKey === 'header';

@@ -293,13 +293,13 @@ export class ServiceRuntime implements ColocatedService {
   ): Promise<void> {
     // Links would bypass the deliberate bugs of `--break`, which are Fastify hooks.
     if (this.#env.broken !== undefined) return;
-    const { LinkRpcServer: LinkEndpoints } = await import('../links/link-endpoints.ts');
+    const { LinkRpcServer } = await import('../links/link-endpoints.ts');
     // Gateways may forward over a link only if nothing wraps `http`, because a wrapper may add hooks and
     // routes that a client's request must not bypass.
     const takesForwarded =
       unwrappedHttp === this.#definition.http && this.#definition.rewriteUrl === undefined;
     const { clusterKey } = this.#env;
-    const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey, takesForwarded });
+    const served = new LinkRpcServer(endpoints, { ...this.#serving, clusterKey, takesForwarded });
     this.#linkEndpoints = served;
     this.#acceptConnections(served.magic, everyService, served.accept.bind(served));
   }

@@ -58,10 +58,10 @@ async function reportOn(
 
   if (command === 'types') {
     if (declared.migrations.length === 0) return { kind: 'none' };
-    const { generateTableTypes: tableTypes } = await import('../../../storage/database/engines/index.ts');
+    const { generateTableTypes } = await import('../../../storage/database/engines/index.ts');
     const postgres = process.env.HOLDFAST_TYPES_POSTGRES || undefined;
     const fallback = process.env.DATABASE_URL?.trim() || undefined;
-    return { kind: 'types', ...(await tableTypes(name, declared, { host, postgres, fallback })) };
+    return { kind: 'types', ...(await generateTableTypes(name, declared, { host, postgres, fallback })) };
   }
 
   const { databasePlace, openDatabase } = await import('../../../storage/database/index.ts');

@@ -32,7 +32,10 @@ export interface TransactionRecord {
    * When any coordinator may claim the transaction; null if only a signal continues it, or it is finished.
    */
   dueMs: number | null;
-  /** Written once, except in a child and as `mayAbortedSagaStillCommit` says. A saga is compensated after `abort`. */
+  /**
+   * Written once, except in a child and as `mayAbortedSagaStillCommit` says. A saga is compensated after
+   * `abort`.
+   */
   decision?: 'commit' | 'abort';
   /** Why the transaction was aborted. */
   cause?: Failure;

@@ -121,7 +121,8 @@ export function describeSlowStartup(
   const named = missing.slice(0, limits.slowNamedMax);
   const more = missing.length > named.length ? ` and ${missing.length - named.length} more` : '';
   const logs = `npx holdfast logs ${named.join(' ')}`;
-  return `${describeReadyProcesses(rows, tookMs)}. Still starting: ${named.join(', ')}${more}. Wait, or see why: ${logs}`;
+  const ready = describeReadyProcesses(rows, tookMs);
+  return `${ready}. Still starting: ${named.join(', ')}${more}. Wait, or see why: ${logs}`;
 }
 
 export const describeStoppedProcesses = ({ stopped, tookMs }: ShutdownResponse): string =>

@@ -38,7 +38,7 @@ export interface ReplicaOptions {
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
  * `JournaledState` (durable state), `PeerReplication` (with peers), `ReplicaRejoiner` (joining),
- * `ClientRequestTracker`, `ProgressReportSchedule` (when to report the applied vector) and `GarbageCollector`.
+ * `ClientRequestTracker`, `ProgressReportSchedule` (reports of the applied vector) and `GarbageCollector`.
  */
 export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;

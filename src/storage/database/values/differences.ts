@@ -15,7 +15,8 @@ const selectedCondition =
   /^select (?:(?! from ).)*(\bexists ?\(|(((?<!->?)[=<>] ?[\w.?']+|\bis (not )?null)\)?|\btrue|\bfalse) as )/;
 
 /**
- * Patterns that are matched against a statement's normalized text (`stripSqlLiteralsAndComments`), each with its warning.
+ * Patterns that are matched against a statement's normalized text (`stripSqlLiteralsAndComments`), each with
+ * its warning.
  */
 const patterns: readonly (readonly [RegExp, string])[] = [
   [/(?<!\)( not)?) like /, 'LIKE ignores case on SQLite only: apply lower() to both sides.'],

@@ -1,6 +1,6 @@
 /**
- * A word or symbol of a statement's normalized text (`stripSqlLiteralsAndComments`), or the contents of a pair of
- * parentheses.
+ * A word or symbol of a statement's normalized text (`stripSqlLiteralsAndComments`), or the contents of a
+ * pair of parentheses.
  */
 type Token = string | Token[];
 
@@ -29,7 +29,10 @@ const untracedBranch = /(select|,|\.) \*|\b(union|intersect|except)( all)? (\(|v
  * ordering and other result columns have no part in a column's type, so they are left out.
  */
 export class SqlSelectListAnalyzer {
-  /** The statement's normalized text (`stripSqlLiteralsAndComments`), without the clauses that only filter or order rows. */
+  /**
+   * The statement's normalized text (`stripSqlLiteralsAndComments`), without the clauses that only filter or
+   * order rows.
+   */
   readonly outline: string;
   readonly #items: Item[] = [];
   /** The columns that are named by position, as in `t (a, b)`, which is not traced. */

@@ -70,7 +70,7 @@ interface Setting {
   readonly clocks: VectorClocks;
   readonly acknowledged: WriteVisibilityIndex;
   readonly deletes: DeleteIndex;
-  /** For each read, two deletes that were candidates when it was last examined, or `none`. */
+  /** For each read, two deletes that were candidates when it was last examined, or `noOperationIndex`. */
   readonly possible: readonly [Int32Array, Int32Array];
 }
 

@@ -6,11 +6,11 @@ import { hasUnknownOutcome, isRead } from './operation.ts';
 
 /**
  * Happens-before as vector clocks (AWDIT, section 4). A clock has an entry for each session: that session's
- * last operation in the causal past, or `none`. The clock of an acknowledged write includes the write. That
- * of an unknown write does not, since later operations of its session do not depend on it. That of a read
- * includes the write that it saw, but not the read. Every operation's clock is kept, at four bytes per
- * operation and session. Clocks only grow between sweeps, because an inferred source is never withdrawn, and
- * a sweep skips the clocks that cannot have changed.
+ * last operation in the causal past, or `noOperationIndex`. The clock of an acknowledged write includes the
+ * write. That of an unknown write does not, since later operations of its session do not depend on it. That
+ * of a read includes the write that it saw, but not the read. Every operation's clock is kept, at four bytes
+ * per operation and session. Clocks only grow between sweeps, because an inferred source is never withdrawn,
+ * and a sweep skips the clocks that cannot have changed.
  */
 export class VectorClocks {
   readonly #layout: SessionOrderedHistory;
@@ -79,7 +79,7 @@ export class VectorClocks {
     return true;
   }
 
-  /** The last operation of a session in an operation's clock, or `none`. */
+  /** The last operation of a session in an operation's clock, or `noOperationIndex`. */
   entry(operation: number, session: number): number {
     return elementAt(this.#entries, operation * this.#width + session);
   }

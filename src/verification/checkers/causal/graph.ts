@@ -41,7 +41,8 @@ export class OperationOrderGraph {
 
   /**
    * Returns an operation's predecessor by index: 0 is the previous operation of its session, 1 the write that
-   * it read, and the rest are inferred. `none` means that this one is absent, and undefined ends the list.
+   * it read, and the rest are inferred. `noOperationIndex` means that this one is absent, and undefined ends
+   * the list.
    */
   predecessor(operation: number, index: number): number | undefined {
     if (index === 0)

@@ -21,7 +21,7 @@ export class SessionOrderedHistory {
   readonly code: Int32Array;
   readonly key: Int32Array;
   readonly mark: Int32Array;
-  /** For each value or delete id (a `Mark`), the operation that writes it, or `none`. */
+  /** For each value or delete id (a `Mark`), the operation that writes it, or `noOperationIndex`. */
   readonly writer: Int32Array;
   /**
    * The previous operation of the same session. Writes with an unknown outcome are skipped, because they are

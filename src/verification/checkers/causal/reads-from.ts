@@ -5,8 +5,8 @@ import { isDelete, isRead, operationCodes } from './operation.ts';
 
 /**
  * Computes the reads-from relation (`wr`): for each read, the write whose value it returned. A read that
- * found nothing has a writer only if the store reported which delete it saw; the others have `none`, and
- * absent.ts examines them. `bad` is a violation that a single read shows by itself.
+ * found nothing has a writer only if the store reported which delete it saw; the others have
+ * `noOperationIndex`, and absent.ts examines them. `bad` is a violation that a single read shows by itself.
  */
 export function computeReadsFrom(layout: SessionOrderedHistory): {
   readonly source: Int32Array;

@@ -13,7 +13,7 @@ export interface HistoryColumns {
   readonly code: Int32Array;
   readonly key: Int32Array;
   readonly mark: Int32Array;
-  /** For each value or delete id (a `Mark`), the operation that writes it, or `none`. */
+  /** For each value or delete id (a `Mark`), the operation that writes it, or `noOperationIndex`. */
   readonly writer: Int32Array;
   readonly keys: NameInterner<string>;
   readonly marks: NameInterner<Mark>;

@@ -70,8 +70,8 @@ export class GraphSearch {
   }
 
   /**
-   * Returns the kind of edge that led to an operation: `sessionOrderEdgeKind`, `readsFromEdgeKind`, or an inferred
-   * predecessor's index.
+   * Returns the kind of edge that led to an operation: `sessionOrderEdgeKind`, `readsFromEdgeKind`, or an
+   * inferred predecessor's index.
    */
   how(operation: number): number {
     return elementAt(this.#how, operation);

@@ -62,7 +62,7 @@ export class WriteVisibilityIndex {
     }
   }
 
-  /** Returns the last write of a run that is visible at this vector clock entry, or `none`. */
+  /** Returns the last write of a run that is visible at this vector clock entry, or `noOperationIndex`. */
   reach(run: number, entry: number): number {
     const end = elementAt(this.start, run + 1);
     let cursor = elementAt(this.#cursor, run);
@@ -71,7 +71,7 @@ export class WriteVisibilityIndex {
     return cursor === elementAt(this.start, run) ? noOperationIndex : elementAt(this.writes, cursor - 1);
   }
 
-  /** The write `count` places after the one that `reach` found, or `none` past the end. */
+  /** The write `count` places after the one that `reach` found, or `noOperationIndex` past the end. */
   after(run: number, count: number): number {
     const place = elementAt(this.#cursor, run) + count - 1;
     return place < elementAt(this.start, run + 1) ? elementAt(this.writes, place) : noOperationIndex;

@@ -16,7 +16,7 @@ interface Event {
 export class CallReturnLinkedList {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** For a call, its return; for any other entry, `none`. */
+  /** For a call, its return; for any other entry, `noOperationIndex`. */
   readonly #returnOf: Int32Array;
   readonly #operationOf: Int32Array;
   readonly #callOf: Int32Array;

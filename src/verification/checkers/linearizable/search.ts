@@ -12,7 +12,7 @@ export type LinearizationSearchResult = 'linearizable' | 'not-linearizable' | 'u
 /** One step of the search: an operation that has been appended to the order being tried. */
 interface Move<State> {
   readonly operation: number;
-  /** The group of an operation without a response, or else `none`. */
+  /** The group of an operation without a response, or else `noOperationIndex`. */
   readonly group: number;
   /** The move was forced, so there is no alternative to try when backtracking. */
   readonly isForced: boolean;

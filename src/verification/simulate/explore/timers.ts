@@ -133,7 +133,7 @@ export function advanceToSchedulePseudoCall(index: number, leadMs: number): Simu
   });
 }
 
-/** Returns the call that runs the schedule after `advanceToSchedulePseudoCall` has moved the clocks close to it. */
+/** Returns the call that runs the schedule after `advanceToSchedulePseudoCall` has brought it close. */
 export function runSchedulePseudoCall(index: number): SimulatedCall {
   return pseudoCall('a schedule', true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;

@@ -62,7 +62,8 @@ function readCommand(sql: string): SqlCommand {
     });
 
   const outline = stripSqlLiteralsAndComments(sql);
-  // `stripSqlLiteralsAndComments` lowers the case and replaces unusual characters of quoted names by `_`. This undoes that.
+  // `stripSqlLiteralsAndComments` lowers the case and replaces unusual characters of quoted names by `_`.
+  // This undoes that.
   const asWritten = (name: string): string =>
     new RegExp(`"(${name.replaceAll('_', '.')})"`, 'i').exec(sql)?.[1] ?? name;
   const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));

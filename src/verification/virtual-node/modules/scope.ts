@@ -14,7 +14,7 @@ export function shallowCopy<T extends object>(original: T): T {
   return Object.create(Object.getPrototypeOf(original), descriptors);
 }
 
-/** Returns the values of `perThreadGlobalNames`. `Reflect` is among them because decorators keep metadata on it. */
+/** Returns the values of `perThreadGlobalNames`. `Reflect` is one because decorators keep metadata on it. */
 export function createModuleScope(thread: VirtualThread, process: unknown, console: unknown): unknown[] {
   const own: Record<PropertyKey, unknown> = Object.create(null);
   const isInherited = (key: PropertyKey): boolean =>

@@ -54,7 +54,8 @@ export const bodyFramingCases: readonly ConformanceCase[] = [
   {
     name: 'a body that looks like a request',
     rule: '9112 6.3',
-    sent: `${rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, `Content-Length: ${inner.length}`)}${inner}`,
+    sent:
+      rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, `Content-Length: ${inner.length}`) + inner,
     expected: forwardedOutcome,
     heard: inner,
   },

@@ -12,6 +12,7 @@ import {
 
 const upgrade = ['Connection: Upgrade', 'Upgrade: websocket'];
 const webSocket = ['Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==', 'Sec-WebSocket-Version: 13'];
+const traceHeadWithLength = rawHttpHead('TRACE /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 5');
 
 export const httpSemanticsCases: readonly ConformanceCase[] = [
   ...conformanceCasesForRfcRule(
@@ -31,7 +32,7 @@ export const httpSemanticsCases: readonly ConformanceCase[] = [
         testHostHeaderLine,
         'Authorization: Bearer secret',
       ),
-      'TRACE with a body': `${rawHttpHead('TRACE /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 5')}hello`,
+      'TRACE with a body': `${traceHeadWithLength}hello`,
     },
   ),
   ...conformanceCasesForRfcRule(
