@@ -10,7 +10,7 @@ import type {
 } from '../engine.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import type { SharedConnectionsLease } from '../process-connections.ts';
+import type { ProcessConnectionsLease } from '../process-connections.ts';
 import { supersededAttemptError } from '../replaced-attempt.ts';
 import type { PermitHolder } from '../semaphore.ts';
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
@@ -44,7 +44,7 @@ export class PostgresEngine implements DatabaseEngine {
   readonly system = 'postgresql';
   readonly schema: string | undefined;
   readonly signals: PostgresWakeSignals;
-  readonly #lease: SharedConnectionsLease<PostgresConnections>;
+  readonly #lease: ProcessConnectionsLease<PostgresConnections>;
   readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #replicas: ReadReplicaSelector;
@@ -52,7 +52,7 @@ export class PostgresEngine implements DatabaseEngine {
   #writingRoutines: readonly SideEffectingSqlRoutine[] = [];
 
   constructor(
-    lease: SharedConnectionsLease<PostgresConnections>,
+    lease: ProcessConnectionsLease<PostgresConnections>,
     clock: Clock,
     scope = defaultSessionSettings,
   ) {

@@ -1,6 +1,6 @@
 import type { DatabaseEngine } from '../engine.ts';
 import { limits } from '../limits.ts';
-import type { ProcessConnections, SharedConnectionsLease } from '../process-connections.ts';
+import type { ProcessConnections, ProcessConnectionsLease } from '../process-connections.ts';
 import type { PermitHolder } from '../semaphore.ts';
 import type { WarnOnce } from '../warnings.ts';
 import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
@@ -72,7 +72,7 @@ async function leaseConnections(
   url: string,
   options: PostgresOptions,
   warn: WarnOnce,
-): Promise<SharedConnectionsLease<PostgresConnections>> {
+): Promise<ProcessConnectionsLease<PostgresConnections>> {
   if (options.connections === undefined) {
     const value = await connect(url, options, warn);
     return { value, release: () => value.close() };
