@@ -9,8 +9,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { type Machine, ServiceProcess } from '../application/service/testing/index.ts';
 import { Network } from '../application/service/testing/netns/index.ts';
 import { clusterServerName } from '../foundation/tls/index.ts';
-import { TestAuthority } from '../foundation/tls/testing/index.ts';
-import { fillVariables, resolveTopology } from '../operations/topology/index.ts';
+import { TestCertificateAuthority } from '../foundation/tls/testing/index.ts';
+import { fillVariables, resolveTopology, type Topology } from '../operations/topology/index.ts';
 
 const startMs = 120_000;
 /** The load runs this long on each version of the certificates; a reload takes at most a second. */
@@ -23,9 +23,20 @@ async function bothSystems() {
   return resolveTopology({ systems, console: false });
 }
 
+/** Assigns the processes to the first three machines in turn. */
+function placeProcesses(topology: Topology, network: Network) {
+  return topology.processes.map((spec, index) => {
+    const machine = { ...network.machines[index % 3], port: spec.port } as Machine;
+    return { spec, machine, service: spec.service, name: spec.instance, host: machine.ip, port: spec.port };
+  });
+}
+
 /** Spreads both systems over three machines. A fourth has the clients. */
 async function startCluster(isSecure: boolean) {
-  const [authority, web] = [new TestAuthority('first CA'), new TestAuthority('web CA')];
+  const [authority, web] = [
+    new TestCertificateAuthority('first CA'),
+    new TestCertificateAuthority('web CA'),
+  ];
   const { folder } = authority;
   const network = await Network.create({ folder, machines: 4, port: 1 });
   const running: ServiceProcess[] = [];
@@ -36,10 +47,7 @@ async function startCluster(isSecure: boolean) {
   });
   const stopCapture = await network.capture();
   const topology = await bothSystems();
-  const places = topology.processes.map((spec, index) => {
-    const machine = { ...network.machines[index % 3], port: spec.port } as Machine;
-    return { spec, machine, service: spec.service, name: spec.instance, host: machine.ip, port: spec.port };
-  });
+  const places = placeProcesses(topology, network);
   const addressesOf = (service: string) =>
     places.flatMap((each) => (each.service === service ? `${each.host}:${each.port}` : [])).join();
   const secrets = {
@@ -136,7 +144,7 @@ it('without TLS, a packet capture reveals every secret (control case)', async ()
 it('with mutual TLS, all guarantees hold through a rotation of certificates and CA', async () => {
   const cluster = await startCluster(true);
   const { authority, places, outside } = cluster;
-  const next = new TestAuthority('second CA');
+  const next = new TestCertificateAuthority('second CA');
   onTestFinished(() => next.remove());
   const both = authority.ca.cert + next.ca.cert;
   for (const issue of [

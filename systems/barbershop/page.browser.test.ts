@@ -3,7 +3,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { demo } from './demo/demo.ts';
 import { DemoClient } from './demo/guest.ts';
-import { Barbershop } from './testing/barbershop.ts';
+import { BarbershopUnderTest } from './testing/barbershop.ts';
 import { pageSessionAcceptance } from './testing/page-session-acceptance.ts';
 import { ben, customer } from './testing/page-users.ts';
 import { BrowserUser } from './testing/visitor.ts';
@@ -14,14 +14,14 @@ vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 });
 
 const script = '<img src=x onerror=alert(1)>';
 
-let shop: Barbershop;
+let shop: BarbershopUnderTest;
 let gateway: string;
 let browser: Browser;
 let ofBen: DemoClient;
 let barber: BrowserUser;
 
 beforeAll(async () => {
-  [shop, browser] = await Promise.all([Barbershop.start(), openBrowser()]);
+  [shop, browser] = await Promise.all([BarbershopUnderTest.start(), openBrowser()]);
   gateway = `http://${shop.gateway}`;
   await demo({ addressOf: () => gateway, print: () => {} });
   ofBen = await DemoClient.signUp(gateway, ben);

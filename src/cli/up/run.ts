@@ -16,15 +16,7 @@ import { type LaunchSettings, telemetryVariables } from '../../operations/topolo
 import { listSystemDrills } from '../drill/plan.ts';
 import { commandError, exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import { processTable } from '../terminal/process-table.ts';
-import {
-  formatDuration,
-  readyText,
-  slowStartText,
-  stoppedText,
-  supervisorReportText,
-} from './core/describe.ts';
-import { suggestedCommands } from './core/proposals.ts';
+import { describeSlowStartup, describeStoppedProcesses, supervisorReportText } from './core/describe.ts';
 import { isRoutineStartupLine } from './core/start-noise.ts';
 import type { SupervisorReport } from './core/supervisor.ts';
 import type { DevelopmentMode } from './development.ts';
@@ -39,33 +31,32 @@ import { ProcessFleet, stopOrder } from './driver/fleet.ts';
 import { OrphanWatchdog } from './driver/guard.ts';
 import { FaultInjector } from './driver/injector.ts';
 import { CombinedProcessLog } from './driver/log.ts';
-import { watchParents } from './driver/parents.ts';
-import { keepRunRecord, type RunRecord, writeRunRecord } from './driver/run-file.ts';
+import { watchParentProcesses } from './driver/parents.ts';
+import {
+  maintainSupervisorPidFile,
+  type SupervisorPidRecord,
+  writeSupervisorPidFile,
+} from './driver/run-file.ts';
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { listenHostOf } from './network.ts';
 import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
+import { StartupOutput } from './startup-output.ts';
 
 /** One run of `holdfast up`. It wires the components together and decides when to shut down. */
 export class TopologyRun {
   readonly #options: UpOptions;
-  readonly #record: RunRecord;
+  readonly #record: SupervisorPidRecord;
   readonly #development: DevelopmentMode;
   readonly #log: CombinedProcessLog;
   readonly #guard = new OrphanWatchdog();
   readonly #fleet: ProcessFleet;
   readonly #drills: DrillCoordinator;
   readonly #ejector: InstanceEjector;
+  readonly #startupOutput: StartupOutput;
   readonly #stopped = Promise.withResolvers<ShutdownResponse>();
   #draining = false;
   #killed = false;
   #failed = false;
-  /** Whether the status table has been printed. After that, every change is logged. */
-  #shown = false;
-  /**
-   * True if some processes were not ready when the status table was printed, so the suggested commands are
-   * still to be shown.
-   */
-  #areSuggestionsDue = false;
   /** The console's access token. */
   readonly #token: string;
   readonly #controlKey: string;
@@ -73,7 +64,12 @@ export class TopologyRun {
   #controlPort = 0;
   #events: readonly ProcessEvent[] = [];
 
-  constructor(options: UpOptions, controlKey: string, record: RunRecord, development: DevelopmentMode) {
+  constructor(
+    options: UpOptions,
+    controlKey: string,
+    record: SupervisorPidRecord,
+    development: DevelopmentMode,
+  ) {
     const { topology, environment, broken, dataFolder } = options;
     const { specs } = development;
     this.#development = development;
@@ -108,6 +104,14 @@ export class TopologyRun {
       report: (spec, report, reason) => this.#report(spec, report, reason),
       deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
     });
+    this.#startupOutput = new StartupOutput(options, {
+      fleet: this.#fleet,
+      development,
+      consoleAddress: () => this.#consoleAddress(),
+      onAllReady: () => {
+        if (options.demo) void this.#runDemos();
+      },
+    });
     this.#ejector = new InstanceEjector(clusterKey);
     const injector = new FaultInjector(clusterKey);
     this.#drills = new DrillCoordinator({
@@ -126,7 +130,7 @@ export class TopologyRun {
       (signal) => this.#signalled(signal),
       () => this.#kill(),
     );
-    const unwatchParents = watchParents(environment, () =>
+    const unwatchParents = watchParentProcesses(environment, () =>
       this.#stop('What started this is gone: stopping.'),
     );
     const { members } = this.#fleet;
@@ -136,11 +140,11 @@ export class TopologyRun {
     const closeControl = await this.#control();
     await Promise.race([started, this.#stopped.promise]);
     if (!this.#draining && this.#isOnlySlow()) {
-      this.#log.own(slowStartText(this.#fleet.rows(), performance.now()));
+      this.#log.own(describeSlowStartup(this.#fleet.rows(), performance.now()));
       await Promise.race([this.#fleet.settled(limits.slowStartMaxMs), this.#stopped.promise]);
     }
     if (!this.#draining) {
-      this.#showTable();
+      this.#startupOutput.showTable();
       void this.#log.ownLogs.open(telemetryVariables(this.#settings));
       await this.#development.watch(
         this.#fleet,
@@ -165,11 +169,10 @@ export class TopologyRun {
     // Only the first exit of a crash loop is recorded.
     if (isCrash && report.againInMs === limits.backoffFirstMs)
       this.#remember('died', `${spec.instance} crashed and was restarted`);
-    if (report.kind === 'ready' && !this.#shown && report.restarts === 0) return;
+    if (report.kind === 'ready' && !this.#startupOutput.isTableShown && report.restarts === 0) return;
     const level = isCrash || report.kind === 'drain-timeout' ? 'warn' : 'info';
     this.#log.own(supervisorReportText(spec.instance, report, reason), spec, level);
-    if (this.#areSuggestionsDue && this.#fleet.rows().every(({ state }) => state === 'ready'))
-      this.#showSuggestions();
+    this.#startupOutput.showSuggestionsIfDue();
   }
 
   /**
@@ -188,7 +191,7 @@ export class TopologyRun {
   /** Until the status table is printed, only lines that need attention are shown. Log files get all lines. */
   #toShow(lines: readonly string[]): readonly string[] {
     const { verbose, out } = this.#options;
-    if (this.#shown || this.#draining || verbose) return lines;
+    if (this.#startupOutput.isTableShown || this.#draining || verbose) return lines;
     const options = { collector: this.#settings.collector, keepsPort: !out.terminal };
     return lines.filter((line) => !isRoutineStartupLine(line, options));
   }
@@ -232,15 +235,15 @@ export class TopologyRun {
   }
 
   /** Publishes the control server's address in the run file, and rewrites the file if it gets lost. */
-  #publish(record: RunRecord): () => void {
+  #publish(record: SupervisorPidRecord): () => void {
     const { dataFolder } = this.#options;
     try {
-      const written = writeRunRecord(dataFolder, record);
+      const written = writeSupervisorPidFile(dataFolder, record);
       if (!written) this.#fail('Another holdfast up took the data folder: stopping.');
     } catch (error) {
       this.#fail(unwritableFolderError(dataFolder, error).message);
     }
-    return keepRunRecord(dataFolder, record);
+    return maintainSupervisorPidFile(dataFolder, record);
   }
 
   #list(): ProcessList {
@@ -272,44 +275,6 @@ export class TopologyRun {
     return missing.length > 0 && missing.every(({ state, problem }) => state === 'starting' && !problem);
   }
 
-  /** Prints the table once. Instances that become ready later are logged. */
-  #showTable(): void {
-    this.#shown = true;
-    const { out } = this.#options;
-    const rows = this.#fleet.rows();
-    out.line();
-    out.lines(processTable(out, rows, { detailed: false, wallMs: Date.now(), indent: '  ' }));
-    const missing = rows.filter(({ state }) => state !== 'ready').map(({ instance }) => instance);
-    this.#areSuggestionsDue = missing.length > 0;
-    if (this.#areSuggestionsDue) {
-      out.lines(['', `${readyText(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`]);
-      this.#showNextSteps();
-    } else this.#showSuggestions();
-  }
-
-  /** Prints the suggested commands, once all processes are ready. */
-  #showSuggestions(): void {
-    this.#areSuggestionsDue = false;
-    const { out, demo } = this.#options;
-    out.line();
-    out.line(
-      `All ${this.#fleet.members.length} are ready after ${formatDuration(performance.now())}. Try:`,
-    );
-    for (const line of this.#suggestions()) out.exact(`  ${line}`);
-    this.#showNextSteps();
-    if (demo) void this.#runDemos();
-  }
-
-  /** Prints the next steps. */
-  #showNextSteps(): void {
-    const { out } = this.#options;
-    const address = this.#consoleAddress();
-    if (address !== null) out.line(`See it all: ${address}`);
-    if (this.#development.inspection) out.line(this.#development.inspection.text);
-    out.line('Ctrl-C stops everything. From a second terminal: npx holdfast ps, npx holdfast --help');
-    out.line();
-  }
-
   #runDemos(): Promise<void> {
     const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
@@ -326,18 +291,6 @@ export class TopologyRun {
       print: (line) => this.#log.own(line),
       isStopping: () => this.#draining,
     });
-  }
-
-  /** Returns the commands that the systems suggest, or else one for a route of the gateway. */
-  #suggestions(): string[] {
-    const { systems, gateway } = this.#options.topology;
-    const { specs } = this.#development;
-    const written = systems.flatMap((system) => system.try);
-    const proposed = suggestedCommands(written, specs);
-    if (proposed.length > 0) return proposed;
-    const prefixes = gateway.routes.flatMap(({ prefix }) => prefix ?? []);
-    const route = prefixes.slice(0, 1).map((prefix) => `curl {gateway}${prefix}/health`);
-    return [...suggestedCommands(route, specs), 'npx holdfast ps'].slice(0, 1);
   }
 
   #signalled(signal: StopSignal): void {
@@ -369,7 +322,7 @@ export class TopologyRun {
     const alive = this.#fleet.rows().filter(({ pid }) => pid !== null).length;
     void this.#fleet.drain().then(() => {
       const done = { stopped: alive, tookMs: performance.now() - startedMs };
-      if (!this.#killed) this.#log.own(stoppedText(done));
+      if (!this.#killed) this.#log.own(describeStoppedProcesses(done));
       this.#stopped.resolve(done);
     });
   }

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, linkedProcesses, startProcesses } from './testing/stage.ts';
+import { type LinkFixture, startLinkedTestProcesses, startProcesses } from './testing/stage.ts';
 import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 
 describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
   it('closing sends queued messages before the link closes', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const link = a.connect(b);
     link.send(1, new Uint8Array(3 * 1024 * 1024).fill(65));
     link.send(2, utf8Bytes('last'));
@@ -27,7 +27,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 
   it('reports the old link down before a new one comes up', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const link = a.connect(b);
     link.close();
     link.close();
@@ -44,7 +44,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 
   it('calls back once all links are closed, and does not reconnect', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     let done = 0;
     a.links.close(() => done++);
     expect(done).toBe(0);
@@ -61,7 +61,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture) => {
   it('reconnects to a peer that has restarted', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     const port = Number(b.address.split(':')[1]);
     b.close();
     await stage.until(() => a.log.includes('down closed'), 'it is down');
@@ -89,7 +89,7 @@ describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture)
 
   it('reconnecting is not attempted by the side that only accepted the link', async () => {
     const stage = make();
-    const [a, b] = await linkedProcesses(stage);
+    const [a, b] = await startLinkedTestProcesses(stage);
     a.link(b)?.close();
     await stage.until(() => b.log.includes('down closed'), 'it is down');
     await stage.pass(600);

@@ -1,5 +1,5 @@
 import type { DeclaredMigration, DeclaredService } from '../declarations/wire.ts';
-import { breakingChange, type ReleaseChange, warningChange } from './change.ts';
+import { breakingChange, type ReleaseChange, warningReleaseChange } from './change.ts';
 import { readStatements } from './statements.ts';
 import { applyDdlStatements, type SqlColumn, type SqlTable, type SqlTables } from './tables.ts';
 
@@ -77,12 +77,12 @@ function describePending(id: string, { isBreaking, statements }: DeclaredMigrati
 
   const remedy = 'Run `holdfast simulate --from`.';
   if (statements === undefined)
-    return [warningChange(id, 'Its function needs a database, so it was not checked.', remedy)];
+    return [warningReleaseChange(id, 'Its function needs a database, so it was not checked.', remedy)];
 
   if (statements.some((sql) => readStatements(sql).hasUncheckedBlock)) {
     const problem =
       'A DO block in it uses EXECUTE or is not dollar-quoted PL/pgSQL, so it was not checked.';
-    return [warningChange(id, problem, remedy)];
+    return [warningReleaseChange(id, problem, remedy)];
   }
   return [];
 }
@@ -116,7 +116,7 @@ function compareTable(subject: string, old: SqlTable, current: SqlTable | undefi
     .filter((constraint) => !old.constraints.has(constraint))
     .filter(concernsOldColumns)
     .map((constraint) =>
-      warningChange(
+      warningReleaseChange(
         id,
         `The new constraint "${compact(constraint)}" may refuse stored rows, or writes of old instances.`,
         'Check the stored rows, and release code that keeps the rule first.',
