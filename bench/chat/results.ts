@@ -111,11 +111,11 @@ function method(folder: string): readonly string[] {
   return [
     '`npm run bench -- chat`. Each server is one process, its members are connected over WebSockets from',
     'another one, all on loopback of this machine. A random member of a random room says something at',
-    'random times, at the same rate whatever the server does; everybody in the room gets it, the speaker',
+    'random times, at the same rate whatever the server does; every member of the room gets it, the speaker',
     'too, and it is an error if one message is missing. socket.io has a handler that passes the message on',
     'to its room; it keeps nothing and authenticates no user. Ours is the chat service as it ships. In',
     'memory, its SQLite has no file, so that nothing outlasts the process; else a message is on the disk',
-    'before anybody gets it.',
+    'before any member gets it.',
     'CPU is user and system time of the server over the delivered messages:',
     `${warmupS} s to warm up, then ${chatRoundCount} rounds of ${measuredS} s, ` +
       'each beginning with the next server;',
