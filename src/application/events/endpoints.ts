@@ -20,7 +20,10 @@ interface Parts {
   status(): Promise<EventsStatus>;
 }
 
-/** The feed for consumers, and what `holdfast events` and the console use. */
+/**
+ * Creates the endpoints that consumers pull events from, and those that `holdfast events` and the console
+ * use.
+ */
 export function eventEndpoints({ service, producer, status }: Parts, context: ServiceContext): Endpoint[] {
   const publishing = (): EventProducer => {
     if (producer !== undefined) return producer;

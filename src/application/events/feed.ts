@@ -40,8 +40,7 @@ export interface EventFeed<Types = readonly EventType[]> {
   /** Returns a position that is not before any event committed before this call. */
   head(signal?: AbortSignal): Promise<number>;
   /**
-   * Creates the endpoints that consumers pull events from, and those that `holdfast events` and the console
-   * use.
+   * Returns the next events without waiting for new ones. The producer retains every event after `committed`.
    */
   read(
     after: FeedCursor,

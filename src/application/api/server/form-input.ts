@@ -42,7 +42,7 @@ export class FormInputConverter {
     return this.#notations.dropped({ query, params: {}, body: undefined }, input);
   }
 
-  /** Adds the files to an input, each as what `valueFor` returns. */
+  /** Adds the uploaded files to an input, representing each by the value that `valueFor` returns for it. */
   withFiles(
     input: unknown,
     files: readonly SpooledFile[],
