@@ -37,7 +37,9 @@ async function stress(sources: readonly ServiceProcess[], victims: readonly Serv
         .ask('POST', '/count', order)
         .catch(() => ({ status: 0 }));
       tally[status === 200 ? 'committed' : status === 409 ? 'rolledBack' : 'unknown'] += order.count;
-      if (status === 0 || tally.committed > eventCount) await setTimeout(50);
+      // Slow restarts must not multiply the number of events, and with it the duration of the soak.
+      if (tally.committed > eventCount) await setTimeout(500);
+      else if (status === 0) await setTimeout(50);
     }
   };
   const killer = async (): Promise<void> => {
