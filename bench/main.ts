@@ -2,7 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
-/** `npm run bench -- [name ...]`: measures beside peers and writes bench/results/. */
+/**
+ * `npm run bench -- [name ...]`: runs the benchmarks against comparable libraries, and writes bench/results/.
+ */
 const benches: Readonly<Record<string, () => Promise<void>>> = {
   service: async () => (await import('./service/bench.ts')).benchService(),
   gateway: async () => (await import('./gateway/bench.ts')).benchGateway(),

@@ -10,7 +10,7 @@ import { registryScenario } from './scenarios/registry/scenario.ts';
 import { toystoreCheckFailureTexts, mutants as toystoreMutants } from './scenarios/toystore/mutants.ts';
 import { toystoreScenario } from './scenarios/toystore/scenario.ts';
 
-/** A scenario with a mistake planted in it: some seed must make it fail, or the scenario proves nothing. */
+/** A scenario with a deliberate bug. Some seed must make it fail, or the scenario proves nothing. */
 export interface PlantedBugScenario {
   readonly scenario: Scenario;
   /** Describes the deliberate bug. */
@@ -59,8 +59,10 @@ export function defaultSeedCount({ name }: Scenario): number {
   return { calls: 10_000, causal: 2_000, log: 2_000, toystore: 2_000 }[name] ?? 100;
 }
 
-/** The name under which all canaries run together. */
+/** The name that selects all planted-bug scenarios (canaries) together. */
 export const allPlantedBugsName = 'canaries';
 
-/** A canary must be found within this many seeds. The rarest fails one seed in some hundreds. */
+/**
+ * A planted bug must be found within this many seeds. The rarest bug fails about one seed in several hundred.
+ */
 export const plantedBugSeedsMax = 1_000;

@@ -7,7 +7,7 @@ import {
 } from './catalog.ts';
 
 export interface SimulationOptions {
-  /** Names of what to run: scenarios, one canary, or all of them. */
+  /** What to run: scenario names, the name of one planted bug, or `canaries` for all planted bugs. */
   readonly scenario: string | undefined;
   /** A single seed to run, with its full trace. */
   readonly seed: number | undefined;

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /**
- * Seeds that once failed, by scenario: `name seed` a line, # begins a comment. They run before all others.
+ * Reads the seeds that once failed, by scenario. Each line is `name seed`, and # begins a comment. These
+ * seeds run before all others.
  */
 export function readRegressions(
   path = fileURLToPath(new URL('./regressions.txt', import.meta.url)),

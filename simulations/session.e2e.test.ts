@@ -6,7 +6,7 @@ import { runSimulationSession } from './session.ts';
 function run(options: Partial<SimulationOptions>, regressions = new Map<string, readonly number[]>()) {
   const lines: string[] = [];
   const all = { scenario: undefined, seed: undefined, seeds: 3, trace: false, ...options };
-  // `npm test` checks all canaries after the tests have passed.
+  // Two planted bugs are enough here, because `npm test` checks all of them after the tests have passed.
   const planted = plantedBugScenarios.slice(0, 2);
   const sum = runSimulationSession({
     options: all,

@@ -110,7 +110,10 @@ function runCanaries(session: SimulationSession): boolean {
   return lost.length === 0;
 }
 
-/** The seed that found the bug before comes first, unless the canaries are selected by name. */
+/**
+ * Yields the seeds to try. Seeds that found the bug before come first, unless the run was started with the
+ * name `canaries`.
+ */
 function* seedsFor(
   { scenario: { name } }: PlantedBugScenario,
   { options, regressions }: SimulationSession,

@@ -1,6 +1,9 @@
 import { type Scenario, type Simulation, simulatorLimits } from 'holdfast/simulator';
 
-/** Lines collected before they are printed: well below what a simulation keeps. */
+/**
+ * The number of trace lines collected before they are printed. It is well below the number that a simulation
+ * retains.
+ */
 const batchMin = simulatorLimits.transcriptLinesMax / 2;
 
 /** Prints the full trace of a scenario's runs, not only the last lines that a simulation keeps. */

@@ -1,5 +1,5 @@
-// `npm run check`: format, lint, types, tidy and knip at the same time. Every part runs to its end, so that
-// one failure does not hide another.
+// `npm run check`: runs the format, lint, type, tidy (repository rules) and knip checks concurrently. Every
+// check runs to completion, so that one failure does not hide another.
 
 import { spawn } from 'node:child_process';
 import { globSync } from 'node:fs';

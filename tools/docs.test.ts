@@ -28,9 +28,7 @@ it('docs/reference/environment.md has every variable that services read', () => 
   for (const variable of variables) expect(text).toContain(`\`${variable}\``);
 });
 
-/**
- * Returns the keys that a config allows at one place, which validation lists when it finds an unknown key.
- */
+/** Returns the keys that a config allows at one path, taken from the validation error for an unknown key. */
 const knownKeys = (config: unknown): readonly string[] => {
   const checked = checkTopology(config);
   const problems = checked.ok ? [] : checked.problems;

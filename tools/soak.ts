@@ -1,5 +1,5 @@
-// `npm run soak` runs each soak at a size that takes under ten minutes, and with `--full` at its full size.
-// Other arguments go to vitest, and choose soaks.
+// `npm run soak` runs each soak test at a size that takes under ten minutes, and with `--full` at its full
+// size. Other arguments go to vitest, and select the soak tests to run.
 
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';

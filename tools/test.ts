@@ -1,6 +1,6 @@
 // `npm test` runs the quick tier: the tests that need only Node, and a short simulation. With `--e2e` it runs
-// the rest, and a longer simulation. Other arguments go to vitest, and choose tests of either tier. The last
-// line is `N passed, N failed`, the sum of tests and scenarios.
+// the remaining tests, and a longer simulation. Other arguments go to vitest, and select tests of either
+// tier. The last line is `N passed, N failed`, the sum of tests and scenarios.
 
 import path from 'node:path';
 import { formatTestSummaryLine, sumTestRunOutcomes, type TestRunOutcome } from './test/outcome.ts';
@@ -28,7 +28,8 @@ const e2eEndings = ['e2e', 'solo', ...testServerDependencies.map(({ name }) => n
 const tier = isE2e
   ? [...e2eEndings, '--exclude=**/*.solo.*']
   : e2eEndings.map((ending) => `--exclude=**/*${ending}`);
-// A test that is named runs even without its server, and shows why it cannot pass.
+// A test that is named on the command line runs even if the server that it needs is missing, so that it shows
+// why it cannot pass.
 const leftOut =
   everything && isE2e ? await excludeTestsWithoutServer(root, isCi) : { args: [], remarks: [] };
 const tests = runVitest(root, everything ? [...tier, ...leftOut.args] : args, { strict });

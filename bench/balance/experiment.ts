@@ -27,7 +27,7 @@ export interface BalancerVariant {
 export interface BalanceResult {
   readonly calls: number;
   readonly succeeded: number;
-  /** Attempts that reached the slow instance while it was slow. */
+  /** The number of attempts that were sent to the slow instance during its slow period. */
   readonly intoTheSlow: number;
   readonly p50Ms: number;
   readonly p99Ms: number;

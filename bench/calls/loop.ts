@@ -4,7 +4,7 @@ export const callConcurrency = 64;
 const warmupMs = 1_500;
 export const callMeasurementMs = 4_000;
 
-/** Calls in a closed loop, `callConcurrency` at a time, and prints what a call cost this process. */
+/** Makes calls in a closed loop, `callConcurrency` at a time, and prints this process's cost per call. */
 export async function runClosedCallLoop(call: () => Promise<unknown>): Promise<void> {
   await during(warmupMs, call);
   console.log('measuring');

@@ -11,13 +11,13 @@ export interface AccountThroughput {
 
 export interface ThroughputAndCpu {
   readonly perS: number;
-  /** Authen's CPU time per request. */
+  /** The authentication service's CPU time per request. */
   readonly cpuUs: number;
 }
 
 const account = { username: 'accounts', password: 'the word of accounts' };
 
-/** Measures authen's throughput of sign-ins and user lookups. */
+/** Measures the authentication service's throughput of sign-ins and user lookups. */
 export async function measureAccountThroughput(authen: ServiceProcess): Promise<AccountThroughput> {
   const names = { first_name: 'Bench', last_name: 'Customer' };
   await authen.ask('POST', '/authen/signup', { ...account, ...names });

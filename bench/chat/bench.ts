@@ -16,7 +16,10 @@ import { measureFanOut } from './fan-out.ts';
 import { writeChatReport } from './results.ts';
 import { measureMessageStorageRate } from './storing.ts';
 
-/** Measures the barbershop's chat against socket.io, authen's throughput, and message storage rates. */
+/**
+ * Measures the barbershop example's chat service against socket.io, its authentication service's throughput,
+ * and message storage rates.
+ */
 export async function benchChat(): Promise<void> {
   requireProgram('wrk', 'wrk');
   const [loadBefore = 0] = loadavg();

@@ -16,7 +16,7 @@ export interface ChatServerCandidate {
   readonly name: string;
   /** The server's CPU time so far. */
   cpuUs(): number;
-  /** Connects the crowd's members and resolves when all have joined. */
+  /** Connects the workload's chat clients, and resolves when all have joined their rooms. */
   gather(crowd: ChatRoomWorkload): Promise<ChatMembersProcess>;
   stop(): Promise<unknown>;
 }
@@ -40,7 +40,7 @@ export async function startSocketIo(): Promise<ChatServerCandidate> {
   };
 }
 
-/** One instance of chat as it ships, with its messages in `folder`. */
+/** Starts one unmodified instance of the chat service, which stores its messages in `folder`. */
 export async function startChat(
   name: string,
   authen: ServiceProcess,

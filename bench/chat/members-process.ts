@@ -94,7 +94,7 @@ function hear(frame: Buffer): void {
 /** Returns the time until the next event of a Poisson process with this rate. */
 const gapMs = (perS: number): number => (-Math.log(1 - prng.fraction()) * 1_000) / perS;
 
-/** Messages are due at random times, whatever the server does. */
+/** Sends messages at random times in an open loop, regardless of how fast the server responds. */
 async function talk({ perS, forMs }: ChatLoadOptions): Promise<DeliveryResults> {
   latenciesMs = [];
   let expected = 0;

@@ -18,7 +18,7 @@ export interface ConnectionPlan {
 }
 
 export interface ChatLoadOptions {
-  /** Messages that all members together send. */
+  /** The total number of messages per second that the chat clients send. */
   readonly perS: number;
   readonly forMs: number;
 }
@@ -38,7 +38,7 @@ export class ChatMembersProcess {
   /** Rejects when the process has ended. */
   readonly #ended: Promise<never>;
 
-  /** Resolves when all are in their rooms. */
+  /** Resolves when all chat clients have joined their rooms. */
   static async enter(entrance: ConnectionPlan): Promise<ChatMembersProcess> {
     const members = new ChatMembersProcess(fork(path.join(import.meta.dirname, 'members-process.ts')));
     await members.#ask(entrance);

@@ -13,7 +13,7 @@ const p99MaxMs = 50;
 export interface ChatMeasurements {
   readonly fanOuts: readonly FanOutMeasurement[];
   readonly accounts: AccountThroughput;
-  /** Messages a second, by database. */
+  /** Messages stored per second, by database. */
   readonly stored: Readonly<Record<string, number>>;
   /** The data folder. */
   readonly folder: string;
@@ -34,7 +34,7 @@ export function writeChatReport({ fanOuts, accounts, stored, folder, loadBefore 
 const titleOf = ({ crowd: { name, perS } }: FanOutMeasurement): string =>
   `${name}, ${perS.toLocaleString('en')} messages/s`;
 
-/** How many times as much socket.io spends on a delivery. */
+/** Returns the ratio of socket.io's CPU time per delivery to the named candidate's. */
 const cheaperBy = ({ samples }: FanOutMeasurement, name: string): number =>
   1 /
   (summaryRows(samples, chatCandidateNames.socketIo).find((row) => row.name === name)?.cpuRatio ??

@@ -2,9 +2,9 @@ export interface ChatRoomWorkload {
   readonly name: string;
   readonly rooms: number;
   readonly members: number;
-  /** Messages that all members together send. */
+  /** The total number of messages per second that the chat clients send. */
   readonly perS: number;
-  /** The target for socket.io's CPU time over ours. */
+  /** The minimum ratio of socket.io's CPU time to Holdfast's that meets the benchmark's target. */
   readonly cheaperMin: number;
 }
 
@@ -14,7 +14,7 @@ export const chatRoomWorkloads: readonly ChatRoomWorkload[] = [
   { name: '1,000 rooms of 2', rooms: 1_000, members: 2, perS: 2_500, cheaperMin: 0.55 },
 ];
 
-/** `HOLDFAST_BENCH_ROUNDS=1` for a trial. */
+/** The number of rounds. Set `HOLDFAST_BENCH_ROUNDS=1` for a quick trial run. */
 export const chatRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 export const warmupMs = 2_000;
 export const chatMeasurementMs = 2_000;
@@ -27,7 +27,7 @@ export const signInClients = 8;
 export const tokenCheckClientCount = 32;
 export const accountLoadSeconds = 3;
 
-/** Messages that wait to be stored at any time. */
+/** The number of messages that are waiting to be stored at any time. */
 export const pendingMessageCount = 1_000;
 export const storageMeasurementMs = 2_000;
 export const storageRoundCount = Math.min(chatRoundCount, 3);

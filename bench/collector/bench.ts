@@ -27,7 +27,7 @@ interface Search {
   readonly countsMs: number;
 }
 
-/** How many log records the collector takes, and how long it takes to find some of five million. */
+/** Measures the collector's ingestion rate for log records, and its query time over five million records. */
 export async function benchCollector(): Promise<void> {
   console.log(`Sending ${number(records)} records; this takes some minutes ...`);
   const text = execFileSync(process.execPath, [program, String(records)], { encoding: 'utf8' });

@@ -63,7 +63,7 @@ export class FrameworkProcesses {
       this.env.HOLDFAST_REGISTRY = `http://127.0.0.1:${registry.port}`;
       this.env.OTEL_EXPORTER_OTLP_ENDPOINT = `http://127.0.0.1:${sink.port}`;
     }
-    // The gateway's rate limit stays on, but above the load.
+    // The gateway's rate limit stays enabled, but is set higher than the benchmark's request rate.
     const routes = [
       { prefix: '/front', service: 'front', rateLimit: { perS: 1_000_000, burst: 1_000_000 } },
     ];

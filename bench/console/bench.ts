@@ -62,7 +62,10 @@ async function visit(browser: Browser, address: string): Promise<Run> {
   return { paintMs, figuresMs, scriptKb: scriptBytes / 1_000, deathMs };
 }
 
-/** Kills the leader. Once it is back, resolves to the time that the map took to show the kill. */
+/**
+ * Kills the leader. Once it has restarted, resolves to the time that the console's service map took to show
+ * the failure.
+ */
 async function killLeader(page: Page): Promise<number> {
   const box = '[data-id="toystore-order"] .node';
   await page.locator(`${box}[data-state="well"]`).click();

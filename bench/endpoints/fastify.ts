@@ -18,7 +18,7 @@ import {
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 const statementNames = new Map<string, string>();
 
-/** Kysely sends statements without a name. With one, `pg` prepares them once on each connection. */
+/** Kysely sends unnamed statements. If a statement has a name, `pg` prepares it once on each connection. */
 async function connect(): Promise<PostgresPoolClient> {
   const client = await pool.connect();
   const query = (text: string, values: unknown[]): Promise<pg.QueryResult> => {

@@ -99,7 +99,10 @@ function load(
   return { perS: result.perS, cpuUs: (proxy.cpuUs() - before) / result.requests };
 }
 
-/** Measures each proxy, then the upstream alone at the same rate. A slower proxy than ours gets less. */
+/**
+ * Measures each proxy, then the upstream alone at the same request rate. A proxy with less throughput than
+ * Holdfast's gateway is measured at a lower rate.
+ */
 async function measureLatency(
   { paced, user, upstream }: { paced: FixedRateLoad; user: User; upstream: MeasuredProcess },
   running: Proxies,

@@ -4,7 +4,7 @@ export const responseSizes = [
   { name: '64 KB', path: '/up/large' },
 ] as const;
 
-/** `HOLDFAST_BENCH_ROUNDS=1` for a trial. */
+/** The number of rounds. Set `HOLDFAST_BENCH_ROUNDS=1` for a quick trial run. */
 export const gatewayRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 export const warmupSeconds = 3;
 export const gatewayMeasurementSeconds = 1;

@@ -19,7 +19,7 @@ const cases = [
   { title: 'A new connection for each request', path: '/up/small', headers: ['Connection: close'] },
 ];
 
-/** The gateway terminating TLS, beside nginx doing the same and beside itself without TLS. */
+/** Compares the gateway terminating TLS with nginx doing the same, and with the gateway without TLS. */
 export async function benchGatewayTls(): Promise<void> {
   requireProgram('wrk', 'wrk');
   requireProgram('nginx', 'nginx-light');

@@ -15,7 +15,10 @@ import {
 
 const folder = path.resolve(import.meta.dirname, '../results');
 
-/** How tokens and replication grow with replicas, clients and restarts: the store on the simulator. */
+/**
+ * Measures on the simulator how the causal store's token size and replication traffic grow with replicas,
+ * clients and restarts.
+ */
 export async function benchCausalStoreScaling(): Promise<void> {
   const startMs = performance.now();
   const done = new Map<string, GrowthFigures>();

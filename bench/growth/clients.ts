@@ -12,14 +12,14 @@ export interface SimulatedStoreClientsOptions {
   readonly writeShare: number;
   readonly keys: number;
   readonly valueCharacters: number;
-  /** How many disks a write waits for. */
+  /** The number of replicas that must store a write durably before it is acknowledged. */
   readonly copies: number;
 }
 
 /** One client, which carries its token from each response to its next request at any replica. */
 interface Client {
   token: string;
-  /** The replica at which its request is in flight. */
+  /** The replica at which this client's request is in flight. */
   askedAt: number | undefined;
   /** Numbers the current request, so that responses to abandoned ones are ignored. */
   request: number;
@@ -31,7 +31,7 @@ export class StoreClientObservations {
   tokenEntriesMax = 0;
   reads = 0;
   writes = 0;
-  /** Requests whose token was not covered in time, or that were refused. */
+  /** Requests that were refused, or whose replica did not catch up with the client's causal token in time. */
   failures = 0;
 }
 

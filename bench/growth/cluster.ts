@@ -12,7 +12,10 @@ const downMs = 100;
 export interface SimulatedStoreClusterOptions {
   readonly replicas: number;
   readonly seed: number;
-  /** Called with each record that a replica is about to apply, its own and others'. */
+  /**
+   * Called with each record that a replica is about to apply, whether it is local or comes from another
+   * replica.
+   */
   readonly onApplying?: ((replica: number, record: StoreRecord) => void) | undefined;
 }
 
@@ -42,7 +45,7 @@ export class SimulatedStoreCluster {
     return this.#stores[replica];
   }
 
-  /** Runs until all replicas are up and have applied the same. */
+  /** Runs the simulation until all replicas are up and have applied the same records. */
   untilEqual(withinMs = 20_000): void {
     if (this.simulation.runUntil(() => this.#isEqual(), withinMs)) return;
     throw new Error(`The replicas had not applied the same after ${withinMs} ms.`);
@@ -61,7 +64,10 @@ export class SimulatedStoreCluster {
     return this.#first.replica.ledger.state.applied.size;
   }
 
-  /** The number of claimer and origin pairs for which a replica keeps claims. */
+  /**
+   * The number of entries in a replica's claims, which track replication progress for each pair of a
+   * reporting incarnation and an origin incarnation.
+   */
   get claimPairs(): number {
     return [...this.#first.replica.ledger.state.claims.entries()].length;
   }

@@ -31,7 +31,7 @@ function figuresFor(setting: GrowthFigures['setting']): GrowthFigures {
   };
 }
 
-/** Returns the conclusions for those metrics after applying `change`. */
+/** Returns the conclusions for the metrics of `figuresFor` after applying `change`. */
 function said(change: (figures: GrowthFigures) => Partial<GrowthFigures> = () => ({})): string {
   const measured = parameterSweeps.map((axis) => ({
     axis,

@@ -51,7 +51,7 @@ function ofClients(figures: readonly GrowthFigures[]): string {
     ${growth(first.perWriteTotal, last.perWriteTotal)}. ${after < before ? whyTokensShrink : ''}`;
 }
 
-/** Why tokens become smaller. */
+/** The report's explanation of why causal tokens become smaller. */
 const whyTokensShrink = `
   At a fixed request rate, each of many clients returns less often. By then every member has the writes that
   it saw, and one entry for a claim replaces the entries for those writes.`;

@@ -29,7 +29,10 @@ interface Applied {
   readonly applied: ReadonlyMap<StoreRecord['kind'], number>;
 }
 
-/** An incarnation's opening comes first in its stream, which identifies the replica that owns each origin. */
+/**
+ * Runs a measurement and counts the remote records applied. An incarnation's first record is its `opening`,
+ * so the first replica to apply that record owns the origin.
+ */
 function measureAndWatch(of: Partial<GrowthParameters>): Applied {
   const own = new Map<string, number>();
   const applied = new Map<StoreRecord['kind'], number>();
@@ -90,7 +93,7 @@ describe('a small measurement', () => {
     // A heartbeat has 12 bytes, and each of the six directions carries at most four per second.
     expect(heartbeats).toBeGreaterThan(12 * 6 * 3 * 12);
     expect(heartbeats).toBeLessThanOrEqual(12 * 6 * 4 * 13);
-    // Each direction carries a vector of three entries about every three seconds.
+    // Each direction of a link carries a version vector of three entries about every three seconds.
     expect(antiEntropy / 6).toBeGreaterThan(3 * 40);
     expect(antiEntropy / 6).toBeLessThan(6 * 60);
   });

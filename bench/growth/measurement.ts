@@ -8,7 +8,7 @@ export interface GrowthParameters {
   readonly clients: number;
   /** The number of replica restarts, in rotation, before the measurement. */
   readonly restarts: number;
-  /** Disks that each write waits for. */
+  /** The number of replicas that must store each write durably before it is acknowledged. */
   readonly copies: number;
 }
 
@@ -21,10 +21,13 @@ export interface GrowthWorkload {
   readonly valueCharacters: number;
   /** The warm-up before the measurement, under the same load. */
   readonly warmupMs: number;
-  /** The restarts are spread over the warm-up, and end this long before it does. */
+  /** The restarts are spread over the warm-up, and stop this long before the warm-up ends. */
   readonly settledMs: number;
   readonly measuredMs: number;
-  /** Two phases without load: one until the replicas are quiet, then one that is measured. */
+  /**
+   * The durations of two phases without load: `calmMs` lets replication settle, and `idleMs` is then
+   * measured.
+   */
   readonly calmMs: number;
   readonly idleMs: number;
   /** A final phase in which new clients only read. */
@@ -51,13 +54,19 @@ export interface GrowthMeasurement {
     readonly counts: TrafficByCategory;
     readonly written: number;
   };
-  /** The incarnations in a replica's version vector, and the pairs of them in its claims. */
+  /**
+   * The number of incarnations in a replica's version vector, and the number of incarnation pairs whose
+   * replication progress it tracks (its claims).
+   */
   readonly origins: number;
   readonly claimPairs: number;
   readonly traceHash: string;
 }
 
-/** One run: a cluster warms up under load, is measured, falls idle, and is read from. */
+/**
+ * Runs one measurement: the cluster warms up under load, is measured, goes idle, and finally serves only
+ * reads.
+ */
 export function measureGrowthRun(
   setting: GrowthParameters,
   load: GrowthWorkload,

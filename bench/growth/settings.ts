@@ -32,7 +32,7 @@ export const parameterSweeps = [
 
 export type ParameterSweep = (typeof parameterSweeps)[number];
 
-/** The average requests per client. With many clients the run takes longer to reach it. */
+/** The average number of requests per client. A run with many clients lasts longer to reach this number. */
 export const requestsPerClient = 20;
 
 export function growthWorkloadFor({ clients }: GrowthParameters): GrowthWorkload {

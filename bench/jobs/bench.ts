@@ -17,7 +17,7 @@ const peers = ['graphile-worker', 'pg-boss'];
 export async function benchJobs(): Promise<void> {
   const names = ['holdfast', ...peers, 'bullmq'];
   const [sections, targets] = [[], []] as [{ title: string; lines: string[] }[], string[]];
-  // This comes first, while the process has no garbage of other candidates to collect.
+  // Idle cost is measured first, before other candidates have left garbage for the process to collect.
   const idle = await withLoad('holdfast', (load) => load.idleShares());
   for (const size of [1, 100]) {
     const samples = await runBenchmarkRounds(Object.keys(jobQueueCandidates), rounds, (name) =>
@@ -78,7 +78,10 @@ export async function benchJobs(): Promise<void> {
   ]);
 }
 
-/** Returns the throughput beside many waiting jobs, as a share of the throughput of an empty queue. */
+/**
+ * Returns the throughput of a queue that holds many waiting jobs, as a fraction of the throughput of an empty
+ * queue.
+ */
 async function measureCrowdedRatio(): Promise<number> {
   const crowded = await withLoad('holdfast', (empty) =>
     withLoad('holdfast', async (full) => {

@@ -15,7 +15,7 @@ export type BenchJobPayload = z.infer<typeof BenchJobPayload>;
 export interface JobQueueCandidate {
   /** Resolves when the jobs are stored. */
   enqueue(payloads: readonly BenchJobPayload[], delayMs?: number): Promise<unknown>;
-  /** The CPU time of its PostgreSQL processes so far. */
+  /** The CPU time so far of the candidate's PostgreSQL processes. */
   serverCpuUs?(): Promise<number>;
   stop(): Promise<void>;
 }
@@ -116,7 +116,7 @@ async function graphileWorker(run: Run, size: number): Promise<JobQueueCandidate
         : utils.addJobs(payloads.map((payload) => ({ identifier: 'work', payload }))),
     async stop() {
       await Promise.all([runner.stop(), utils.release()]);
-      // Its connections are still closing, and nothing listens for their errors any more.
+      // The job library's connections are still closing, and nothing listens for their errors any more.
       await setTimeout(300);
       await remove();
     },

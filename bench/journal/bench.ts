@@ -5,7 +5,10 @@ import { benchReplay, type JournalReplayTimes } from './replay.ts';
 import { measureSqliteInserts } from './sqlite.ts';
 import { durabilityMethods, measureDurableWriteRate } from './writing.ts';
 
-/** The rounds alternate. The best shows the disk's speed, and the median the machine's other load. */
+/**
+ * The write methods alternate across rounds. The best round shows the disk's speed, and the median shows the
+ * effect of other load on the machine.
+ */
 const writeRounds = 12;
 const writeSeconds = 0.5;
 const rounds = 12;

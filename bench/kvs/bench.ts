@@ -7,7 +7,7 @@ import { measureThroughput, throughputDataset } from './throughput.ts';
 
 const idleMs = 3_000;
 
-/** Three replicas of kvs beside three of etcd and one Redis: writes and reads. */
+/** Compares the write and read performance of three kvs replicas, three etcd members and one Redis server. */
 export async function benchKvs(): Promise<void> {
   const { folder, describe } = prepareStoreBenchEnvironment();
   const stores = await startStores(folder);

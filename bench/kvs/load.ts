@@ -19,16 +19,16 @@ import {
 } from './wire.ts';
 
 const script = path.join(import.meta.dirname, 'load.lua');
-/** Fewer than the streams that etcd allows on a connection. */
+/** The maximum number of HTTP/2 streams per connection. It is below etcd's limit. */
 const streamsMax = 100;
 const pilotRequests = 10_000;
 const tickUs = 10_000;
 
 export interface KeyValueLoadOptions extends KeyValueDataset {
   readonly operation: 'put' | 'get';
-  /** Rounded so that every server gets the same number. */
+  /** The number of requests in flight. It is rounded so that every server gets the same number. */
   readonly inFlight: number;
-  /** A whole number, as wrk requires. */
+  /** The duration of the load. It must be a whole number, as wrk requires. */
   readonly seconds: number;
   /** gRPC only: requests share as few connections as possible, instead of having one each. */
   readonly sharesConnections?: boolean;
@@ -42,7 +42,10 @@ type Generator = (
   start: () => void,
 ) => Promise<Omit<LoadResult, 'cpuUs'>>;
 
-/** Runs a closed loop with the stock generator for the protocol. `measuring` is called as it starts. */
+/**
+ * Runs a closed-loop load with the protocol's standard load generator. `measuring` is called when the
+ * measured load starts.
+ */
 export async function generateLoad(
   target: StoreLoadTarget,
   load: KeyValueLoadOptions,
@@ -197,7 +200,9 @@ function childrenCpuUs(): number {
   return (Number(fields[13]) + Number(fields[14])) * tickUs;
 }
 
-/** The part of the method that every benchmark with these generators shares. */
+/**
+ * The description of the load generators, for the method section of every benchmark report that uses them.
+ */
 export const loadGeneratorDescription = [
   'Load is a closed loop over persistent connections, with the requests in flight rounded to the same',
   'number per server. Opening the connections is part of the measured period. HTTP load comes from wrk,',

@@ -8,9 +8,12 @@ import {
   verifiableValueForKey,
 } from './wire.ts';
 
-/** The limit applies to writes and to watchers separately. */
+/** The concurrency limit. It applies separately to writes and to the readers that poll for them. */
 export const inFlightMax = 128;
-/** Watching every write would mostly measure the load of the reads. */
+/**
+ * Only one in this many writes is polled for, because polling for all would mostly measure the load of the
+ * polling reads.
+ */
 const watchedEvery = 4;
 const lostAfterMs = 5_000;
 
@@ -18,7 +21,7 @@ export interface WriteVisibilityResult {
   readonly written: number;
   /** Writes that were skipped because too many were in flight. */
   readonly late: number;
-  /** Writes that were not watched because every watcher was busy. */
+  /** Writes whose visibility was not measured, because the limit on polling readers was reached. */
   readonly unwatched: number;
   /** Writes that the second server did not serve within 5 s. */
   readonly lost: number;

@@ -16,7 +16,7 @@ export interface ThroughputComparison {
   readonly figures: LoadMetricsByCandidate;
 }
 
-/** Every candidate once a round, for each operation and number of requests in flight. */
+/** Measures every candidate once per round, for each operation and number of requests in flight. */
 export async function measureThroughput(
   candidates: readonly KeyValueStoreCandidate[],
 ): Promise<readonly ThroughputComparison[]> {

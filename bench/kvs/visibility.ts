@@ -14,7 +14,7 @@ const dataset = { keys: 10_000, valueBytes: 100 };
 const warmupMs = 1_000;
 const measuredMs = 20_000;
 const p99MaxMs = 20;
-/** Above this share, skipped and unwatched writes would distort the results. */
+/** The maximum fraction of writes that may be skipped or left unmeasured. More would distort the results. */
 const missingShareMax = 0.001;
 
 const ours = 'kvs, copies 1';

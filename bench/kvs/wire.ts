@@ -5,7 +5,7 @@ export interface StoreLoadTarget {
   readonly protocol: 'kvs' | 'etcd-json' | 'etcd-grpc' | 'redis';
   /** For example `127.0.0.1:8090`. Requests are spread evenly over the addresses. */
   readonly addresses: readonly string[];
-  /** kvs only: the number of disks that a write must reach. */
+  /** kvs only: the number of replicas that must store a write durably. */
   readonly copies?: number;
   /** kvs only: measured requests carry the causal metadata of an earlier response. */
   readonly isCausal?: boolean;

@@ -9,7 +9,10 @@ import { startReplicatedLogCluster } from './log-store.ts';
 import { writeReplicatedLogReport } from './results.ts';
 import { inFlightCounts, logBenchKeyCount, logBenchRoundCount, valueBytes } from './settings.ts';
 
-/** Writes through the replicated log, beside those of etcd: three replicas each, durable on two of them. */
+/**
+ * Compares the write performance of the replicated log and etcd. Each has three replicas, and a write must be
+ * durable on two.
+ */
 export async function benchLog(): Promise<void> {
   const { folder, describe } = prepareStoreBenchEnvironment();
   const started: StoreServerCluster[] = [];
@@ -61,7 +64,10 @@ async function measure({ store, put }: ReplicatedLogCandidate, inFlight: number)
   return loadRunMetricsOf(result, store.cpuUs() - beforeUs);
 }
 
-/** Reads back, through the leader, what was written over HTTP, and one of those written over link. */
+/**
+ * Reads back from the leader the values written over HTTP, and one value written over the binary link
+ * protocol.
+ */
 async function mustBeThere(log: StoreServerCluster, etcd: StoreServerCluster): Promise<void> {
   const leader = await findLeaderIndex(log);
   await verifyOperations({ protocol: 'kvs', addresses: [log.addresses[leader] as string] }, valueBytes);

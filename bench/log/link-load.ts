@@ -8,7 +8,8 @@ import { keyValueRequestKinds } from './replica/links.ts';
 import { encodePutCommand } from './replica/values.ts';
 import { linkWarmupMs, logBenchKeyCount, logBenchRunSeconds, valueBytes } from './settings.ts';
 
-// A closed loop of writes over link. Its last line of output is a LoadResult in JSON.
+// This program sends writes over the binary link protocol in a closed loop. Its last line of output is a
+// LoadResult in JSON.
 const requestTimeoutMs = 10_000;
 /** Commands are encoded in advance, so that only the path to the log is measured. */
 const preparedCount = 4_096;

@@ -8,7 +8,7 @@ const main = path.join(import.meta.dirname, 'replica/main.ts');
 /** The compile cache, as in `holdfast up`. Without it, compiling takes half of the startup time. */
 const compiled = path.join(root, 'node_modules/.cache/holdfast/compiled');
 
-/** The replicas, and where each is reached over link. */
+/** The replicas, and the address of each for the binary link protocol. */
 export interface ReplicatedLogCluster {
   readonly store: StoreServerCluster;
   readonly linkAddresses: readonly string[];

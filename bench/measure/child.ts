@@ -54,7 +54,7 @@ export function toMeasuredProcess(child: ChildProcess, port: number): MeasuredPr
 /** `withEnded` adds the time of the children that have ended. */
 export function cpuUsOf(pid: number, withEnded = false): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  // The name may hold spaces and parentheses; the numbers start behind the last one.
+  // The process name may contain spaces and parentheses, so the numeric fields start after the last `)`.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return fields.slice(11, withEnded ? 15 : 13).reduce((sum, ticks) => sum + Number(ticks), 0) * tickUs;
 }

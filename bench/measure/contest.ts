@@ -89,7 +89,7 @@ export function formatComparisonTable(
   return lines;
 }
 
-/** Throughput as a ratio to another's, within a round. */
+/** Returns the ratio of one candidate's throughput to another candidate's, compared within each round. */
 export function throughputRatioOf(results: LoadMetricsByCandidate, name: string, peer: string): number {
   return rowOf(results, name, peer)?.ratio ?? Number.NaN;
 }

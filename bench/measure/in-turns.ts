@@ -5,7 +5,10 @@ import type { ThroughputSample } from './rounds.ts';
 
 export const interleavedLoadSliceMs = 50;
 
-/** Loads each server in short turns, so that all see the same machine. Throws if a request fails. */
+/**
+ * Puts each server under load in short alternating intervals, so that all run under the same machine
+ * conditions. Throws if a request fails.
+ */
 export async function sampleServersInterleaved(
   servers: readonly MeasuredProcess[],
   path: string,

@@ -15,12 +15,13 @@ interface ProfileNode {
   readonly children?: readonly number[];
 }
 
-/** Shares of the time in which a thread was busy, the largest first. */
+/** A breakdown of a thread's busy time into fractions, the largest first. */
 export interface CpuProfileSummary {
   /** By function, such as `write, src/foundation/host/node/connection.ts`. */
   readonly functions: readonly (readonly [name: string, share: number])[];
   /**
-   * By component, such as `src/network/link`, `fastify` or `Node and V8`. Node's time counts for its caller.
+   * By component, such as `src/network/link`, `fastify` or `Node and V8`. Time inside Node is attributed to
+   * the calling component.
    */
   readonly parts: readonly (readonly [name: string, share: number])[];
 }

@@ -31,7 +31,7 @@ export function formatThroughputTable(rows: readonly ThroughputSummaryRow[], ref
   ];
 }
 
-/** A target and whether this run met it. */
+/** Formats a performance target and whether this run met it. */
 export function formatBenchmarkTarget(text: string, met: boolean, measuredText: string): string {
   return `- ${met ? 'met' : '**not met**'}: ${text} (measured: ${measuredText})`;
 }

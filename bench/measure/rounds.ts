@@ -10,7 +10,10 @@ export interface ThroughputSummaryRow {
   readonly cpuUs: number;
   /** Throughput as a ratio to the reference's in the same round, the median over the rounds. */
   readonly ratio: number;
-  /** CPU time per request as a ratio to the reference's, likewise. */
+  /**
+   * CPU time per request as a ratio to the reference candidate's in the same round, the median over the
+   * rounds.
+   */
   readonly cpuRatio: number;
 }
 

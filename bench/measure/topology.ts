@@ -12,7 +12,7 @@ export interface RunningTopology {
   readonly dataFolder: string;
   /** The time from its start until it reports that all processes are ready. */
   readonly readyMs: number;
-  /** Runs a command of `holdfast` against it, and returns what that prints. */
+  /** Runs a `holdfast` command against the running topology, and returns its output. */
   holdfast(...words: string[]): string;
 }
 

@@ -10,14 +10,17 @@ import { initialInstanceVersion } from './versions.ts';
 
 /** One instance with its own registry client, as in a service process. */
 export interface RegisteringInstance {
-  /** Resolves when it is listed. */
+  /** Resolves when the registry lists the instance. */
   start(version: number): Promise<void>;
   change(version: number): void;
   /** See `ListedInstance`. */
   readonly listedUs: number | undefined;
 }
 
-/** Runs announcers on the benchmark's command, and records what they registered. */
+/**
+ * Runs self-registering instances as the benchmark's main process directs over IPC, and records what they
+ * registered.
+ */
 export function runRegisteringInstances(
   traffic: SocketTrafficCounter,
   create: (index: number) => RegisteringInstance,

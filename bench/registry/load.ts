@@ -71,7 +71,10 @@ export class RegistryLoad {
     return this.#instances;
   }
 
-  /** Adds instances, in whole processes, until there are `count`, all of them listed. */
+  /**
+   * Starts load generator processes until there are `count` instances, and waits until the registry lists all
+   * of them.
+   */
   async announce(count: number): Promise<void> {
     const started: Promise<unknown>[] = [];
     for (; this.#instances < count; this.#instances += instancesPerProcess) {
@@ -82,7 +85,10 @@ export class RegistryLoad {
     await Promise.all(started);
   }
 
-  /** Adds watchers, in whole processes, until there are `count`, each with the whole list. */
+  /**
+   * Starts load generator processes until there are `count` watchers, and waits until each has the full
+   * instance list.
+   */
   async watch(count: number): Promise<void> {
     const started: Promise<unknown>[] = [];
     for (let watchers = 0; watchers < count; watchers += watchersPerProcess) {

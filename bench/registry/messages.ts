@@ -12,7 +12,7 @@ export type GeneratorCommand =
   | { readonly type: 'listed' }
   | { readonly type: 'seen' };
 
-/** Bytes as TCP carries them, without its headers. */
+/** TCP payload bytes, excluding TCP headers. */
 export interface TcpTrafficTotals {
   readonly requests: number;
   readonly sentBytes: number;
@@ -28,18 +28,21 @@ export interface TimestampedInstanceVersion {
 
 export interface ListedInstance {
   readonly index: number;
-  /** 0 if it never lost the registry, and undefined if it has not found it again yet. */
+  /**
+   * When the instance re-registered. It is 0 if the instance never lost its registry, and undefined if it has
+   * not re-registered yet.
+   */
   readonly atUs: number | undefined;
 }
 
 /** A watcher's observations: its initial list, the changes, and its current list. */
 export interface WatcherObservations {
   readonly moments: readonly TimestampedInstanceVersion[];
-  /** When its stream was last opened. */
+  /** When the watcher's stream was last opened. */
   readonly openedUs: number;
   /** The number of views identical to their predecessor. */
   readonly equalViews: number;
-  /** Version by index. */
+  /** The watcher's current list, as pairs of instance index and version. */
   readonly list: readonly (readonly [number, number])[];
 }
 

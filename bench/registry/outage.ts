@@ -27,11 +27,14 @@ export interface RecoveryResults {
   readonly awayMs: number;
   /** The time from the last change until every list is correct, checked once a second. */
   readonly exactAfterMs: number;
-  /** CPU of the new process until then, its start included. */
+  /** The CPU time of the restarted registry, from its start until every watcher's list is correct. */
   readonly cpuMs: number;
 }
 
-/** Ten changes a second; the registry is killed in the middle of them and started again at its port. */
+/**
+ * Kills the registry while instances make ten changes per second, restarts it on the same port, and measures
+ * the recovery.
+ */
 export async function measureRegistryRecovery(): Promise<RecoveryResults> {
   const candidate = await startHoldfastRegistryCandidate();
   const { load } = candidate;
@@ -60,7 +63,10 @@ export async function measureRegistryRecovery(): Promise<RecoveryResults> {
   }
 }
 
-/** Returns when each instance was listed again. One that noticed no failure has renewed by then. */
+/**
+ * Returns the time at which each instance was listed again. For an instance that noticed no failure, it uses
+ * the latest time of its next lease renewal.
+ */
 async function listedAgain(load: RegistryLoad, backUs: number): Promise<ReadonlyMap<number, number>> {
   const renewedUs = backUs + (limits.renewMsMax + limits.requestTimeoutMs) * 1_000;
   const all = await load.listed();

@@ -8,7 +8,7 @@ import { type ChangePropagationLatency, checkWatchers, type WatcherAccuracyRepor
 export const registryRoundCount = 3;
 export const registryInstanceCounts = [250, 500, 1_000] as const;
 export const registryWatcherCount = 50;
-/** The target rate, and one high enough to separate the cost of a change from the idle cost. */
+/** The target rate of changes, and a rate high enough to separate the cost of a change from the idle cost. */
 export const changeRatesPerS = [10, 100] as const;
 export const measurementWindowMs = 8_000;
 /** The minimum interval between an instance's changes, which is longer than an outage here. */
@@ -134,7 +134,7 @@ async function measureWindow(
   return { cpuShare, watchersCpuShare, received, seconds: (toUs - fromUs) / 1e6, fromUs, toUs };
 }
 
-/** `perS` changes a second, by instances that take turns. */
+/** Makes `perS` changes per second, choosing the instances round-robin. */
 export async function generateInstanceChanges(
   load: RegistryLoad,
   perS: number,

@@ -69,7 +69,10 @@ export function writeRegistryReport(
   ]);
 }
 
-/** What an instance costs at the largest size, over what it costs at the smallest, within a round. */
+/**
+ * Returns the ratio of the cost per instance at the largest instance count to that at the smallest, compared
+ * within each round.
+ */
 function growthOf(ours: readonly RegistryMeasurements[]): { requests: number; bytes: number; cpu: number } {
   const ratio = (of: 'requests' | 'bytes' | 'cpuShare') =>
     middle(ours, ({ heartbeats }) => {

@@ -21,16 +21,16 @@ export interface ChangePropagationLatency {
 
 export interface WatcherAccuracyReport {
   readonly watchers: number;
-  /** Changes made, and how many of them the watchers saw, added up. */
+  /** The number of changes made, and the number of changes seen, summed over the watchers. */
   readonly made: number;
   readonly seen: number;
   /** Changes that were made but never seen, summed over the watchers. */
   readonly missed: number;
   /** Changes not seen because the instance changed again before the outage ended. */
   readonly overtaken: number;
-  /** Seen after the same or a later version of the instance, or in a view that showed nothing new. */
+  /** Changes seen after the same or a later version of the instance, or in a view that showed nothing new. */
   readonly repeated: number;
-  /** Seen but never made. */
+  /** Changes that a watcher saw but no instance made. */
   readonly invented: number;
   /** Watchers whose final list differs from the latest versions of the running instances. */
   readonly wrongLists: number;
@@ -117,7 +117,10 @@ function comebackOf(
   return { fromUs, bothUs, settledUs: openedUs + settleUs };
 }
 
-/** A change may be missed if the instance changed again before it and the watcher had reconnected. */
+/**
+ * A watcher may miss a change if the instance changed again before both the instance and the watcher had
+ * reconnected.
+ */
 function isOvertaken(version: number, versions: ReadonlyMap<number, number>, back: Comeback): boolean {
   const madeUs = versions.get(version) ?? Number.POSITIVE_INFINITY;
   const nextUs = versions.get(version + 1) ?? Number.POSITIVE_INFINITY;

@@ -44,7 +44,10 @@ export class WatchRecorder {
   }
 }
 
-/** Opens watchers on the benchmark's command, each with its own client as in a service process. */
+/**
+ * Opens watchers as the benchmark's main process directs over IPC. Each has its own client, as in a service
+ * process.
+ */
 export function serveWatchers(
   traffic: SocketTrafficCounter,
   open: (sight: WatchRecorder) => void,

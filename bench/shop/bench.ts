@@ -46,7 +46,10 @@ interface Idle {
   readonly cpuShare: number;
 }
 
-/** Measures the project that `holdfast init` writes against the same shop by hand and on DBOS. */
+/**
+ * Compares the shop project that `holdfast init` generates with a hand-written implementation and one on
+ * DBOS.
+ */
 export async function benchShop(): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const folder = stack.use(fs.mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-bench-shop-'))).path;

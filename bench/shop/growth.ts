@@ -26,7 +26,10 @@ const ratioMin = 0.85;
 const sizes = { '10,000 orders': 10_000, '1,000,000 orders': 1_000_000 };
 const [small = '', large = ''] = Object.keys(sizes);
 
-/** What an order leaves in each database. The mail service stores its rows itself, from the events. */
+/**
+ * SQL that bulk-inserts the rows that orders create in each database. The mail service creates its own rows
+ * from the events.
+ */
 const fills = {
   orders: [
     "INTO orders SELECT id, id || '@example.com', 250, id FROM ids",

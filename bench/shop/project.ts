@@ -24,7 +24,7 @@ export async function writeProject(
 
   const ports = await freePorts(4);
   const [gateway, registry, collector, console] = ports.map((port) => ({ port }));
-  // The rate limit stays on, but above the load.
+  // The rate limit stays enabled, but is set higher than the benchmark's request rate.
   const rateLimit = { perS: 1_000_000, burst: 1_000_000 };
   const platform = { gateway: { ...gateway, defaults: { rateLimit } }, registry, collector, console };
   const envOf = (name: string): string => (urlOf ? `env: { DATABASE_URL: '${urlOf(name)}' }` : 'env');

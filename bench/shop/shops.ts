@@ -14,7 +14,7 @@ export interface RunningShop extends AsyncDisposable {
   readonly port: number;
   readonly pids: readonly number[];
   readonly customers: ShopLoadClients;
-  /** The data folder of a shop under `up`. */
+  /** The data folder, if the shop runs under `holdfast up`. */
   readonly dataFolder?: string;
 }
 
@@ -53,7 +53,9 @@ function shopAt(port: number, pids: readonly number[], stop: () => Promise<unkno
   return { port, pids, customers, [Symbol.asyncDispose]: dispose };
 }
 
-/** Runs `holdfast serve`. Its log goes to a file, as a platform's would go to a pipe. */
+/**
+ * Runs `holdfast serve`. Its log goes to a file, in place of the pipe that a hosting platform would provide.
+ */
 export async function startShopWithServe(
   place: ShopLocation,
   env: NodeJS.ProcessEnv = {},
@@ -144,7 +146,10 @@ export const cpuUsOfAll = (pids: readonly number[]): number =>
 export const memoryMibOfAll = (pids: readonly number[]): number =>
   pids.reduce((sum, pid) => sum + memoryMibOf(pid), 0);
 
-/** The server's processes come and go, and the time of those that have ended is their parent's. */
+/**
+ * PostgreSQL's child processes start and exit, and the CPU time of an exited process is counted in its
+ * parent's.
+ */
 function cpuUsOfPostgres(postgres: PostgresCluster | undefined): number {
   if (postgres === undefined) return 0;
 
@@ -153,7 +158,7 @@ function cpuUsOfPostgres(postgres: PostgresCluster | undefined): number {
   try {
     return cpuUsOf(server, true) + cpuUsOfAll(children.map(Number));
   } catch (error) {
-    // One has ended in between.
+    // A PostgreSQL process exited between being listed and being read, so try again.
     if (Object(error).code !== 'ENOENT' && Object(error).code !== 'ESRCH') throw error;
     return cpuUsOfPostgres(postgres);
   }

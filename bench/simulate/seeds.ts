@@ -1,4 +1,5 @@
-// Prints the seeds a second that a checkout plays of its shop: seeds.ts <checkout> <seeds> [PostgreSQL's URL]
+// Prints how many seeds per second a checkout simulates of its shop template: seeds.ts <checkout> <seeds>
+// [PostgreSQL's URL]
 import { join } from 'node:path';
 
 const [checkout = '', count, postgres] = process.argv.slice(2);

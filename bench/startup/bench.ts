@@ -14,11 +14,14 @@ const released = process.env.HOLDFAST_BENCH_RELEASED;
 
 interface Run {
   readonly readyMs: number;
-  /** MiB by instance. */
+  /** The memory use of each instance, in MiB. */
   readonly memory: ReadonlyMap<string, number>;
 }
 
-/** `npm start` of the whole default topology, from its start to the line that says all is ready. */
+/**
+ * Measures `npm start` of the whole default topology, from its launch until it reports that all services are
+ * ready.
+ */
 export async function benchStartup(): Promise<void> {
   const bare = await bareNodeMib();
   const plain = await measurePlain();

@@ -3,7 +3,7 @@ import { startService } from 'holdfast/service';
 import { serviceA } from '../../systems/echo/service-a/service.ts';
 import { serviceB } from '../../systems/echo/service-b/service.ts';
 
-/** `a`, or `b`, which calls the A at `SERVICE_A_URL`. */
+/** The service to run: `a`, or `b`, which calls service A at `SERVICE_A_URL`. */
 const [which] = process.argv.slice(2);
 const service = await startService(
   which === 'a' ? serviceA({ delaySeconds: 0 }) : serviceB({ via: 'http' }),

@@ -13,7 +13,10 @@ import { profileBusiest } from './where.ts';
 
 const picture = path.resolve(import.meta.dirname, '../results/toystore-failover.svg');
 
-/** The toy store end to end: orders and where their time goes, products beside Fastify, and failover. */
+/**
+ * Measures the toy store end to end: order throughput with a CPU profile, product lookups compared with
+ * Fastify, and failover.
+ */
 export async function benchToystore(): Promise<void> {
   requireProgram('wrk', 'wrk');
   const folder = createBenchDataFolder();

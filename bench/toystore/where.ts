@@ -12,7 +12,10 @@ export interface BusiestProcess {
   readonly profile: CpuProfileSummary;
 }
 
-/** Profiles the busiest process under order load. It uses a separate store, since profiling slows it down. */
+/**
+ * Profiles the busiest process under order load. It starts a separate toy store, because profiling slows the
+ * process down.
+ */
 export async function profileBusiest(folder: string): Promise<BusiestProcess> {
   const profiles = mkdtempSync(path.join(folder, 'profiles-'));
   const store = await startToystore(folder, { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` });

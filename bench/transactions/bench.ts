@@ -82,7 +82,7 @@ async function onSqlite(): Promise<ThroughputSummaryRow[]> {
   }
 }
 
-/** The first subject is the reference. */
+/** Compares the workflow engines. The first one in the list is the reference. */
 async function compare(
   subjects: Readonly<Record<string, WorkflowEngineCandidate>>,
 ): Promise<ThroughputSummaryRow[]> {

@@ -1,6 +1,9 @@
 import { simulate } from 'holdfast/testing';
 
-/** Each application has one bug, which `FIXED=true` corrects, with the check and the failure that show it. */
+/**
+ * Example applications with one bug each, which `FIXED=true` corrects. Each entry names the check that finds
+ * the bug and the expected failure.
+ */
 export const buggyExampleApps = [
   { name: 'check-then-insert', check: 'race', failure: 'Two users have the same name.' },
   { name: 'lost-update', check: 'race', failure: 'A deposit was lost.', needsPostgres: true },

@@ -1,4 +1,4 @@
-// A webhook remembers the deliveries that it has seen in a variable, which each instance has for itself.
+// A webhook deduplicates deliveries in an in-memory variable, which the instances do not share.
 import assert from 'node:assert/strict';
 import { defineApi, implement } from 'holdfast';
 import { defineScenario } from 'holdfast/testing';

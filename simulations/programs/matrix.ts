@@ -4,12 +4,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FaultKind, ProgramOptions, SimulateOptions } from 'holdfast/simulate';
 
-// Each program is the same wallet on other libraries, with one bug that the variable BUG turns on.
+// Each program implements the same wallet with different libraries, and has one bug that the variable BUG
+// turns on.
 
 export const librariesFolder = join(import.meta.dirname, 'libraries');
 
 interface Entry extends ProgramOptions {
-  /** The faults without which its bug does not show. */
+  /** The faults that are needed to trigger the program's bug. */
   readonly needs: readonly FaultKind[];
 }
 
@@ -26,7 +27,10 @@ export const libraryProgramMatrix: Readonly<Record<string, Entry>> = {
   'bullmq-worker.mjs': { needs: ['crash'], schema },
 };
 
-/** Installs the libraries unless they are there. Those that only the soak uses are `devDependencies`. */
+/**
+ * Installs the libraries unless they are already installed. Libraries that only the soak test uses are
+ * `devDependencies`.
+ */
 export function installLibraries(which: 'some' | 'all'): void {
   const lock = readFileSync(join(librariesFolder, 'package-lock.json'), 'utf8');
   const stampOf = (name: string): string => join(librariesFolder, 'node_modules', `.installed-${name}`);
@@ -47,14 +51,20 @@ export function installLibraries(which: 'some' | 'all'): void {
   writeFileSync(stampOf(which), lock);
 }
 
-/** Each amount has a digit of its own, so a balance shows how often each transfer took effect. */
+/**
+ * Each amount is a different power of ten, so the digits of a balance show how often each transfer took
+ * effect.
+ */
 const amountsByClient = [
   [1, 10],
   [100, 1_000],
   [10_000, 100_000],
 ];
 
-/** The program with its bug gets only the faults that the bug needs, and its correction gets all. */
+/**
+ * The buggy version of a program gets only the faults that trigger its bug, and the corrected version gets
+ * all faults.
+ */
 export function walletSimulationOptions(
   main: string,
   version: 'bug' | 'corrected',

@@ -5,9 +5,12 @@ export type SourceTextEdit = readonly [file: string, from: string, to: string];
 
 export interface ReleaseTestCase {
   readonly name: string;
-  /** The id of the change that `holdfast diff` reports. Without one, only simulation can catch it. */
+  /**
+   * The id of the change that `holdfast diff` reports. If it is absent, only simulation can detect the unsafe
+   * release.
+   */
   readonly change?: string;
-  /** What `holdfast simulate --from` reports, if the scenario meets the problem. */
+  /** The failure that `holdfast simulate --from` reports, if the scenario triggers the problem. */
   readonly failure?: RegExp;
   readonly unsafe: readonly SourceTextEdit[];
   readonly safe: readonly SourceTextEdit[];

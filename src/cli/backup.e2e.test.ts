@@ -147,7 +147,7 @@ it('keeps up from starting on a restore that was killed, until the restore is re
   const folder = project();
   const note = store(folder, 'data/source/note', 'old');
   await folder.run('backup', 'a.tgz');
-  // Deleting these takes long enough for the kill to land in it.
+  // Deleting this many files takes long enough for the process to be killed during the deletion.
   for (let n = 0; n < 20_000; n++) fs.linkSync(note, join(folder.data, `data/source/${n}`));
   const restore = folder.start(['restore', 'a.tgz', '--yes']);
   const watcher = fs.watch(folder.data, (_, name) => name === 'restoring' && restore.child.kill('SIGKILL'));

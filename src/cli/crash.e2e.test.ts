@@ -31,7 +31,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
       /^echo-a-1 is backing-off: exited with code 1(, 2 times)?: Error: no disk for echo-a-1\.\n$/,
     );
 
-    // The fifteen seconds begin once the command line and the config are loaded.
+    // The 15 s readiness timeout begins once the CLI and the config are loaded.
     await up.sees(/3 of 5 are ready after 1[5-9](\.\d)? s\. See: npx holdfast logs echo-a-1 echo-c-1\n/);
     expect(up.out).toMatch(
       /echo-a-1 +(-|\d+) +\d+ +(backing-off|starting) +exited with code 1, \d+ times: Error: no/,
@@ -71,7 +71,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
       `await fetch('http://127.0.0.1:${port}'); await import('${fixtureServiceUrl}');`,
     );
     const up = folder.start(['up']);
-    // On a busy machine others may be slow too.
+    // On a busy machine, other processes may be slow to start too.
     await up.sees(
       /\d of 3 are ready after .*\. Still starting: .*echo-a-1.*\. Wait, or see why: npx .*\n/,
       startTimeoutMs,

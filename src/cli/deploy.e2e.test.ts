@@ -57,7 +57,8 @@ it('run starts single processes; ps, logs and a read-only console work without u
     .toMatch(
       /legacy-1 +127\.0\.0\.1 +\d+ +ready.*\n.*orders-1 +127\.0\.0\.1 +\d+ +ready.*\n.*collector.*ready/,
     );
-  // The first export of an instance takes a second, and `logs` refuses a name that the collector lacks.
+  // An instance takes a second to export its first telemetry, and `logs` rejects a name that the collector
+  // has not seen yet.
   await expect.poll(() => output('logs', 'orders'), patiently).toMatch(/orders-1.*INFO listening/);
   const following = folder.start(['logs', 'orders', '-f'], env);
   await following.sees(/orders-1.*INFO listening/);

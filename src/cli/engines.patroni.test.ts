@@ -31,7 +31,7 @@ const service = `
 let folder: TestFolder;
 afterEach(() => folder.close(), 30_000);
 
-/** Finds the engine processes by their working directory, which is inside the data folder. */
+/** Finds the database server processes by their working directory, which is inside the data folder. */
 function enginePids(): number[] {
   const args = ['/proc', '-maxdepth', '2', '-name', 'cwd', '-lname', `${folder.data}/*`];
   return [...spawnSync('find', args, { encoding: 'utf8' }).stdout.matchAll(/\d+/g)].map(Number);
@@ -43,7 +43,8 @@ it('runs the engines for a service, keeps their data, and leaves no process behi
   const request = async (path: string, method = 'GET') =>
     (await fetch(`http://127.0.0.1:${(await folder.row('notes-1')).port}${path}`, { method })).json();
 
-  // Under root, the engines run as another user first, and then in a user namespace.
+  // When the test runs as root, the database servers run first as another user and then in a user namespace,
+  // so they need access to the folder.
   chmodSync(folder.path, 0o755);
   const killed = await folder.up(['--engines']);
   const engines = (await folder.rows()).filter(({ role }) => role === 'engine');

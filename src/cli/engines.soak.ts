@@ -8,7 +8,10 @@ import { postgresDataFolder, postmasterPid, waitForPostgresPrimary } from './tes
 
 const failovers = inject('isFull') ? 5 : 2;
 
-/** The barbershop on the real engines. The drills' clients chat and rate, and check both. */
+/**
+ * Runs the barbershop example on real PostgreSQL and Redis servers. The drills' clients send chat messages
+ * and ratings, and verify both.
+ */
 
 const timeout = 15 * 60_000;
 let folder: TestFolder;
@@ -16,7 +19,7 @@ let authen: string;
 
 beforeAll(async () => {
   folder = new TestFolder(systemConfigText('barbershop'));
-  // Under root, the engines can then run as the user postgres.
+  // When the test runs as root, this lets the database servers run as the user postgres.
   chmodSync(folder.path, 0o755);
   await folder.start(['up', '--engines', '--no-demo']).sees(/are ready after.*Try:/, 180_000);
   authen = `http://127.0.0.1:${(await folder.row('gateway')).port}/authen`;

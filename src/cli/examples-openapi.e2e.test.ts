@@ -21,7 +21,8 @@ it('the toy store sends only responses that its OpenAPI document describes', asy
   const statuses = await checkConformance(ToystoreApi, { url, known });
   const [found, all] = [expect.arrayContaining([200, 404]), [200, 400, 404]];
   const purchases = { buy: all, buyToy: all, buyNamed: all, buyByPath: all };
-  // The default seed reaches a success and every failure that a request alone can cause.
+  // With the default seed, the generated requests cover a success and every failure that a request alone can
+  // cause.
   if (conformanceSeed === 1)
     expect(statuses).toEqual({ products: [200], product: found, ...purchases, order: all });
 }, 180_000);
@@ -54,7 +55,7 @@ it('the barbershop sends only responses that its OpenAPI document describes', as
     );
     for (const status of Object.values(statuses).flat()) seen.add(status);
   };
-  // These make the tokens invalid, so they come last.
+  // These operations invalidate the tokens, so they run last.
   const endsSession = (operation: string) => ['changePassword', 'signOut', 'remove'].includes(operation);
   for (const name of ['booking', 'chat', 'analytics']) await check(name);
   await check('authen', (operation) => !endsSession(operation));

@@ -66,7 +66,7 @@ it.each([
       'cluster-key': 'k',
     });
     const limited = [];
-    // The last client is the first again, and sends an address of its own choice to the proxy.
+    // The third request comes from the first client again, with a spoofed address in X-Forwarded-For.
     for (const client of ['203.0.113.1', '203.0.113.2', '203.0.113.3, 203.0.113.1']) {
       const headers = { 'x-forwarded-for': client };
       limited.push((await statusOf(http, { port, path: '/orders', headers })) === 429);

@@ -15,8 +15,8 @@ export const limits = {
   /** Node's usual inspector port, which `up --inspect` takes if it is free. */
   inspectPort: 9229,
   /**
-   * How often, and by how much, the inspected process extends the time up to which the shared clock may run.
-   * The extension is shorter than any timeout.
+   * Under `up --inspect`, all processes share a clock that stops at a limit. These set how often, and by how
+   * much, the inspected process advances that limit. The advance is shorter than any timeout.
    */
   inspectAdvanceMs: 10,
   inspectLeadMs: 40,
@@ -32,7 +32,7 @@ export const limits = {
   ownLogsLeaveMaxMs: 500,
   /** How long `up` waits for all processes to be ready before it reports those that are not. */
   readyWaitMaxMs: 15_000,
-  /** How much longer `up` delays its table for processes that are slow but not failing. */
+  /** How much longer `up` delays its status table for processes that are slow to start but not failing. */
   slowStartMaxMs: 60_000,
   /** The maximum number of slow processes that `up` names. */
   slowNamedMax: 3,
@@ -40,7 +40,7 @@ export const limits = {
   listedWaitMaxMs: 5000,
   /** Time for a registry change to reach its watchers, before the next instance is stopped. */
   watchPropagationMs: 200,
-  /** How long a command waits for the instances it restarts, all together. */
+  /** The total time that a command waits for all the instances that it restarts. */
   restartAllMaxMs: 30 * 60_000,
   /** How long the other processes wait for the registry at startup. */
   registryWaitMaxMs: 3000,
@@ -89,7 +89,10 @@ export const limits = {
 
   /** Timeout of a request to the control server, unless the request waits for processes. */
   controlTimeoutMs: 3000,
-  /** The largest body is a drill's verdict, with several minutes of samples. */
+  /**
+   * The maximum size of a request body at the control server. The largest is a drill's verdict, with several
+   * minutes of samples.
+   */
   controlBodyBytesMax: 512 * 1024,
   controlConnectionsMax: 256,
   /** The maximum number of unauthenticated connections. Beyond it, a new connection closes the oldest. */
@@ -98,9 +101,9 @@ export const limits = {
   controlCheckMs: 500,
   /** How long another `up` may take from claiming the data folder to responding. */
   claimSettleMaxMs: 3000,
-  /** How often a running `up` checks that its run file still exists. */
+  /** How often a running `up` checks that its pid file, `up.json`, still exists. */
   recordCheckMs: 1000,
-  /** How long other commands wait for `up` to repair an unreadable run file. */
+  /** How long other commands wait for `up` to repair its pid file, `up.json`, if that is unreadable. */
   recordHealMaxMs: 2500,
 
   /** Timeout for an instance to acknowledge its ejection. */

@@ -63,7 +63,7 @@ function report(error: unknown): number {
   return error instanceof UsageError ? exitCodes.usage : exitCodes.failed;
 }
 
-/** Throws if no system can be load-tested. */
+/** Throws if no system of the config has a load generator. */
 function requireLoad({ topology, trouble }: LoadedSystems, folder: string): void {
   if (trouble !== undefined) throw commandError(`The config cannot be read:\n${trouble}`);
   if (topology === undefined)
@@ -86,13 +86,13 @@ function unknownCommand(name: string, { topology, trouble }: LoadedSystems): Usa
 interface FirstWord {
   readonly text: string | undefined;
   readonly options: WorkspaceOptions;
-  /** An unknown option precedes the word, so the word may be that option's value. */
+  /** An unknown option precedes the presumed command name, which may therefore be that option's value. */
   readonly followsUnknownOption: boolean;
 }
 
 /**
- * Parses the command's name and the options that select the config. These precede the name. For `load`, whose
- * own options depend on the config, they may also be mixed in with those.
+ * Parses the command's name and the options that select the config, which precede the name. For `load`, whose
+ * own options depend on the config, the two kinds of options may also be mixed.
  */
 function firstWord(args: readonly string[]): FirstWord {
   const options: { config?: string; data?: string } = {};

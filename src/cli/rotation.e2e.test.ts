@@ -58,7 +58,8 @@ it(
     expect(up.out).toMatch(/gateway .*keys reloaded.*sends a new key, and accepts 2/);
     expect(await folder.run('calls', 'explain', 'toystore')).toMatchObject({ code: 0, err: '' });
     expect((await fetch((await folder.run('console')).out.trim())).status).toBe(200);
-    // A new process has to make new links, with the new key.
+    // A restarted process has to open new connections to other services, and authenticate them with the new
+    // key.
     expect((await folder.run('restart', 'toystore-catalog')).code).toBe(0);
     await expect.poll(order, { timeout: testWaitTimeoutMs }).toBe(200);
     expect(up.out).not.toMatch(/different cluster keys|responded (with status )?401/);

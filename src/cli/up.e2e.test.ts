@@ -115,7 +115,8 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
   it('retries loading demo data on later starts until it has completed once', {
     timeout: 4 * startTimeoutMs,
   }, async () => {
-    // The first start fails, the second is stopped on the way, the third succeeds.
+    // Loading the demo data fails at the first start, is interrupted at the second, and succeeds at the
+    // third.
     const demo = `async ({ print }) => {
       const { appendFileSync, readFileSync } = process.getBuiltinModule('node:fs');
       appendFileSync('starts', '.');

@@ -85,7 +85,7 @@ describe('the barbershop behind its gateway', () => {
     let killed: Promise<void> | undefined;
     const kill = async (count: number) => {
       if (count === 20) killed = shop.kill('chat-1');
-      // Some messages are in flight when it dies, and some are sent afterwards.
+      // Some messages are in flight when the instance is killed, and some are sent afterwards.
       if (count === 100) await killed;
     };
     await Promise.all([first.say('anna', 150, kill), second.say('ben', 150)]);

@@ -46,7 +46,8 @@ it('every log line is in OpenSearch exactly once, after its outage and a kill of
   isBusy = false;
   await Promise.all([load, opensearch.start()]);
 
-  // The log files are the independent record. A killed collector cannot have sent its own last lines.
+  // The log files are the independent record to compare against. A killed collector cannot have exported its
+  // own last log lines.
   const folder = join(shop.dataFolder, 'logs');
   const instances = readdirSync(folder)
     .map((name) => name.replace('.log', ''))

@@ -43,9 +43,9 @@ export const MessageSent = defineEvent(
 );
 export const ChatDeleted = defineEvent('chat.deleted', z.object(ofChat), byChat);
 /**
- * The warehouse facts of a deleted chat, published in parts before `ChatDeleted`. They are needed because the
- * chat's earlier events may be missing: an older release published none. Each item of `messages` is `[seq,
- * userId, atMs]`.
+ * The data that the warehouse needs about a deleted chat, published in parts before `ChatDeleted`. It is
+ * needed because the chat's earlier events may be missing: an older release published no events. Each item of
+ * `messages` is `[seq, userId, atMs]`.
  */
 export const ChatErased = defineEvent(
   'chat.erased',

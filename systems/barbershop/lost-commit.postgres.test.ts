@@ -74,7 +74,8 @@ it.each(['count', 'refund'])(
   async (step) => {
     await chat.authen.join(step);
     const subject = createHash('sha256').update(`["account","${step}"]`).digest('base64url');
-    // Only the refund has the parameter -1, which follows its length on the wire.
+    // Only the statement that decrements the attempt count has the parameter -1. In PostgreSQL's wire
+    // protocol, a parameter is preceded by its length.
     const lost = proxy.loseNextCommit('response', restart, step === 'count' ? subject : '\0\0\0\x02-1');
     await Promise.all([lost, chat.authen.signIn(step)]);
     const rows = await cluster.primary.ask(

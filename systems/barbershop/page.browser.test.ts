@@ -8,7 +8,7 @@ import { pageSessionAcceptance } from './testing/page-session-acceptance.ts';
 import { ben, customer } from './testing/page-users.ts';
 import { BrowserUser } from './testing/visitor.ts';
 
-/** Tests the page in a real browser against the whole barbershop. */
+/** Tests the web front end in a real browser against the whole barbershop. */
 
 vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 });
 

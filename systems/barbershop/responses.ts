@@ -15,7 +15,7 @@ export function ownAddressOf({ socket: { localAddress = '', localPort } }: Opera
   return `${host.includes(':') ? `[${host}]` : host}:${localPort}`;
 }
 
-/** The handler of every service's `status`. */
+/** The handler of every service's `status` operation. */
 export const handleStatusRequest = (
   _: unknown,
   { name, request }: { name: string; request: OperationRequest },

@@ -18,7 +18,7 @@ interface Response {
   readonly body: any;
 }
 
-/** A client that uses the barbershop as the page does, retrying transient failures. */
+/** A client that uses the barbershop as the web front end does, retrying transient failures. */
 export class ScenarioClient {
   readonly #gateway: string;
 

@@ -47,7 +47,8 @@ export default defineSystem({
         CHAT_ADDRESS: '{address}',
         CHAT_ADDRESSES: '{addresses}',
       },
-      // Without a fixed list the instances find each other in the registry, so they can be scaled.
+      // Without a fixed address list the instances discover each other in the registry, so their number can
+      // be scaled.
       deploy: { env: { CHAT_ADDRESSES: '' } },
     },
     booking: {
@@ -72,8 +73,9 @@ export default defineSystem({
     { prefix: '/chat', service: 'chat' },
     { prefix: '/booking', service: 'booking', auth: 'required' },
     { prefix: '/analytics', service: 'analytics', auth: 'required' },
-    // Chat authorizes connections itself: it accepts the WebSocket first, so that the client receives the
-    // reason for a rejection. Accepting is immediate, so a slow instance counts as hung.
+    // The chat service authorizes connections itself: it accepts the WebSocket first, so that the client
+    // receives the reason for a rejection. A healthy instance accepts immediately, so an instance that is
+    // slow to accept is treated as hung.
     {
       prefix: '/chat',
       path: '/chat/:identifier',

@@ -17,11 +17,11 @@ export interface AuthenticatedCaller {
   readonly session: number;
 }
 
-/** The caller of an operation that lab mode opens to all. */
+/** The identity used for an operation that needs no authentication in lab mode (`AUTH=lab`). */
 export const labModeCaller: AuthenticatedCaller = { id: 0, userType: 'admin', session: 0 };
 
 export interface UserDirectory<Who> {
-  /** Finds the user whom `X-User` names in lab mode. */
+  /** Finds the user whom the `X-User` header names. The header is trusted only in lab mode (`AUTH=lab`). */
   claimed?(id: number): Promise<Who | undefined>;
   /**
    * Finds a token's user. A gateway rejects the tokens of ended sessions, but a token may also be sent

@@ -37,7 +37,7 @@ function newcomers(shop: RollingUpgradeFixture, barberId: number) {
   return { ...record, stop };
 }
 
-/** Needs the release: see testing/rollout.ts. */
+/** Needs a checkout of the previous release: see testing/rollout.ts. */
 it('a rolling upgrade under load loses nothing and gates features that old instances lack', async () => {
   const shop = new RollingUpgradeFixture();
   onTestFinished(() => shop.stop());
@@ -67,7 +67,7 @@ it('a rolling upgrade under load loses nothing and gates features that old insta
   await crowd.says(200);
   await upgrade('registry', 'collector', 'gateway');
   const failuresAtGateway = load.failures.length;
-  // Booking and analytics start early, so that they meet old instances.
+  // Booking and analytics are upgraded early, so that they run alongside instances of the old release.
   await Promise.all(['booking-1', 'booking-2', 'analytics-1'].map((instance) => shop.upgrade(instance)));
   expect(await ask(barber, 'PUT', '/booking/hours', allDayHours)).toMatchObject({ status: 200 });
   const old = ['authen-1', 'authen-2', 'chat-1', 'chat-2', 'chat-3'];
@@ -87,12 +87,12 @@ it('a rolling upgrade under load loses nothing and gates features that old insta
   }
   expect((await ask(admin, 'POST', '/analytics/etl/run')).status).toBe(200);
   const { barbers } = await get(admin, '/analytics/barbers');
-  // Each chat ends with one more message, which the crowd does not count.
+  // Each chat ends with one final message, which `crowd.acknowledged` does not count.
   const messages = crowd.acknowledged + size.pairs * size.chatsEach;
   expect(barbers.reduce((sum, row) => sum + row.messages_sent + row.messages_received, 0)).toBe(messages);
   const { length: chats } = await get(barber, '/chat/chats/list/my');
   expect(barbers.find((row) => row.employee_id === barber.id)).toMatchObject({ chats, appointments: 1 });
   console.log(`${messages} messages, ${load.accounts.length} accounts, ${chats} chats`);
-  // Only the restart of the one gateway may fail a request.
+  // Requests may fail only while the single gateway restarts.
   expect(load.failures.slice(failuresAtGateway)).toEqual([]);
 }, 600_000);

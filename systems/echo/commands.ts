@@ -1,6 +1,6 @@
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 
-/** `holdfast echo call hello`: sends a message through B to A. */
+/** `holdfast echo call hello`: sends a message through service B to service A. */
 export const echoCallCommand: SystemCommand = {
   name: 'call',
   summary: 'have echo-b pass a message on to echo-a, and show what comes back',
@@ -19,7 +19,7 @@ export const echoCallCommand: SystemCommand = {
   },
 };
 
-/** `holdfast echo delay 2`: makes A slow while it runs. */
+/** `holdfast echo delay 2`: sets the response delay of the running service A. */
 export const echoDelayCommand: SystemCommand = {
   name: 'delay',
   summary: 'let every echo of echo-a wait, up to 5 seconds; without a number, show how long it waits',

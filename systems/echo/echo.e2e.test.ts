@@ -52,7 +52,7 @@ const texts = [
   'x'.repeat(8_192),
 ];
 
-/** How B finds A: through a registry of its own, or at an address. */
+/** How service B finds service A: through a dedicated registry, or at a fixed address. */
 class Place {
   readonly found: 'registry' | 'SERVICE_A_URL';
   readonly portOfA: number;
@@ -88,7 +88,10 @@ class Place {
   }
 }
 
-/** Discovery is independent of the protocol, so each is tested once. */
+/**
+ * Service discovery is independent of the protocol, so each protocol and each discovery method is tested
+ * once.
+ */
 const ways = [
   { via: 'http', found: 'registry' },
   { via: 'grpc', found: 'SERVICE_A_URL' },

@@ -36,7 +36,7 @@ async function killTwice(made: EchoTestCluster): Promise<void> {
 }
 
 describe('a registry outage', () => {
-  // The outage outlasts the leases. The soak test uses 30 s.
+  // The outage lasts longer than the registration leases. The soak test uses an outage of 30 s.
   it('no request fails during a registry outage or after its restart', async () => {
     const made = await EchoTestCluster.start('http');
     cluster = made;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** Tests the responses of a standalone store and of its plain routes. */
+/** Tests the responses of a standalone store, including the routes that do not use the store. */
 
 let folder: string;
 let kvs: KvsInstanceProcess;

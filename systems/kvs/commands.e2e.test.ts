@@ -93,7 +93,7 @@ it('says what to do when a replica does not cover the last token', { timeout: li
   expect((await kvs('get', 'greeting', '--fresh')).code).toBe(0);
   expect(await kvs('token', '--fresh')).toEqual({ code: 0, out: '', err: '' });
   expect((await kvs('token')).out).toBe('');
-  // `--fresh` discards the old token even when the key does not exist.
+  // `--fresh` discards the saved causal token even when the key does not exist.
   await writeFile(path.join(folder, '.holdfast/kvs-token'), 'AQEAAan12Y9gvUceAw\n');
   expect((await kvs('get', 'none', '--fresh')).err).toContain('Key does not exist');
   expect((await kvs('token')).out).toBe('');

@@ -21,7 +21,7 @@ let cluster: KvsTestCluster;
 let first: KvsInstanceProcess;
 let second: KvsInstanceProcess;
 let third: KvsInstanceProcess;
-/** Causal metadata that covers all keys. */
+/** Causal metadata that depends on the writes of all keys. */
 let metadata: unknown;
 
 beforeAll(async () => {
@@ -37,7 +37,7 @@ beforeEach(() => cluster.whole(), limits.testMs);
 
 afterAll(() => cluster?.stop());
 
-/** Returns whether each of `replicas` has exactly this view. */
+/** Returns whether each of `replicas` has exactly this membership view. */
 async function areViews(
   replicas: readonly KvsInstanceProcess[],
   view: readonly KvsInstanceProcess[],
@@ -47,9 +47,13 @@ async function areViews(
   return views.every((each) => String(each) === expected);
 }
 
-/** Starts a replica and returns how long it takes to appear in every view and have all data. */
+/**
+ * Starts a replica and returns how long it takes to appear in every replica's membership view and to have all
+ * data.
+ */
 async function start(replica: KvsInstanceProcess, token: unknown): Promise<number> {
-  // The clock starts after the process has loaded, since loading is not the store's time.
+  // Timing starts after the process has loaded, since loading modules is not part of the store's recovery
+  // time.
   await replica.start();
   const others = cluster.replicas.filter((each) => each !== replica);
   const isComplete = async (): Promise<boolean> => {
@@ -128,7 +132,8 @@ it('a replica that was removed stays out until it is added again or started agai
   await until(isOver, 'it stays out, though it lives and speaks');
   expect((await second.ask('PUT', '/view', body)).status).toBe(201);
   await until(isIn, 'it is in again', backMs);
-  // Adding it only starts the rejoin, which is complete once it has the writes that it missed.
+  // Adding the replica to the membership only starts its rejoin, which is complete once it has the writes
+  // that it missed.
   const written = responseCausalMetadataOf(await putKeyValue(first, 'meanwhile', 1));
   const isBack = async (): Promise<boolean> =>
     (await getKeyValue(third, 'meanwhile', written)).status === 200;

@@ -30,7 +30,8 @@ it('a replica exports membership, replication and journal metrics', async () => 
   await told('store.live', 2);
   await told('link.events');
   await told('journal.commit.duration');
-  // Both replicas have applied its opening record and the write.
+  // Both replicas have applied two records from the first replica: the record that it writes on startup, and
+  // the client's write.
   await sink.find(({ points }) => {
     const knowing = points.filter(
       ({ name, value, attributes }) =>

@@ -44,13 +44,13 @@ async function ask(
 const elsewhere = [
   // The service tests cover starting and draining.
   'GET /ready 503',
-  // These need too many writes waiting for the disk.
+  // Producing these responses needs too many writes waiting for the disk.
   'PUT /view 503',
   'DELETE /view 503',
-  // These behave as they do for PUT.
+  // These DELETE responses arise in the same way as those of PUT.
   'DELETE /view 504',
   'DELETE /kvs/{key} 504',
-  // This needs 256 members.
+  // Producing this response needs a cluster of 256 members.
   'PUT /view 409',
 ];
 
@@ -113,7 +113,7 @@ async function aloneThereIsNoView(): Promise<void> {
   }
 }
 
-/** Kills the peers, so that writes with several copies are unconfirmed. */
+/** Kills the peers, so that writes that require copies on several replicas cannot be confirmed. */
 async function cutOff(): Promise<void> {
   for (const other of cluster.replicas.slice(1)) await other.kill();
   await ask('PUT /kvs/{key}', '/kvs/copies', { value: 1, copies: 3 });

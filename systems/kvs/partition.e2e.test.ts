@@ -13,7 +13,7 @@ import { limits } from './testing/limits.ts';
 
 /** Tests replicas during a network partition and after it heals. */
 
-/** Deadlines for peers to leave the view and to return to it. */
+/** Deadlines for partitioned peers to leave the membership view and to return to it. */
 const goneMs = 6_000;
 const backMs = 10_000;
 
@@ -34,7 +34,7 @@ afterEach(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** Writes a key and returns its metadata once every replica covers it. */
+/** Writes a key and returns its causal metadata once every replica has applied the write. */
 async function common(key: string, value: unknown): Promise<unknown> {
   const metadata = responseCausalMetadataOf(await putKeyValue(alone, key, value));
   for (const replica of others) {
@@ -111,7 +111,7 @@ describe('a healed partition', () => {
     const firstMs = performance.now() - healedMs;
     expect(newer.body.value).toBe('new');
     expect(stale).toBeGreaterThan(5);
-    // The first exchange comes 2.5 to 5 s after contact is back, and is over soon after that.
+    // Replication resumes 2.5 to 5 s after the partition heals, and catches up soon after that.
     expect(firstMs).toBeGreaterThan(2_400);
     expect(firstMs).toBeLessThan(6_500);
   });

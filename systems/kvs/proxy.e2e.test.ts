@@ -109,7 +109,7 @@ it('the proxy forwards requests and relays the responses', { timeout: limits.tes
   for (const [method, target, body] of asked) {
     const told = await proxy.ask(method, target, body);
     const isChange = method === 'PUT' || method === 'DELETE';
-    // For requests that change nothing, the main instance gives the same response directly.
+    // For read-only requests, the upstream instance gives the same response when it is called directly.
     if (!isChange) expect(told.text).toBe((await main.ask(method, target, body)).text);
     expect(told.headers.get('content-type')).toContain('application/json');
     statuses.push(told.status);

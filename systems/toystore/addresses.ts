@@ -5,7 +5,10 @@ export const catalogServiceName = 'toystore-catalog';
 const host = variable.host().optional();
 const port = variable.integer(1, 65_535).optional();
 
-/** The variables that say where the catalog and the order replicas are, in place of the registry. */
+/**
+ * The environment variables that give the addresses of the catalog and the order replicas, instead of a
+ * registry lookup.
+ */
 export const addressVariables = {
   CATALOG_HOST: host,
   CATALOG_PORT: port,

@@ -88,7 +88,7 @@ async function call<Data>(
   let isSent = false;
   const send = async (): Promise<Response> => {
     try {
-      // A purchase may wait for a new leader for 10 s.
+      // A purchase may wait up to 10 s for the order service to elect a new leader.
       const response = await fetch(address + path, { ...purchase, signal: AbortSignal.timeout(15_000) });
       if (response.status !== 504) return response;
       throw new Error('no response in time');

@@ -20,7 +20,8 @@ export default defineSystem({
     },
     toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100, api: ToystoreApi },
   },
-  // The contract adds a route for each operation. This route forwards the aliases and the page.
+  // The contract adds a route for each operation. This route forwards the alias URLs and the web page's
+  // files.
   routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs: toystoreRequestTimeoutMs }],
   commands: [listToysCommand, buyCommand, orderCommand],
   load: loadCommand,

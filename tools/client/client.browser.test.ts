@@ -31,7 +31,7 @@ it('signs in with a cookie, uploads, and follows a stream from another instance 
   onTestFinished(() => rmSync(files, { recursive: true }));
   onTestFinished(() => database.remove());
   writeFileSync(path.join(files, 'index.html'), '<script type="module" src="/app/page.js"></script>');
-  // A development server loads every module whole.
+  // Tree shaking is disabled to mimic a development server, which loads every module in full.
   writeFileSync(path.join(files, 'page.js'), await bundleForBrowser(script, { treeshake: false }));
   const { routes } = resolveTopology({
     services: { album: { module: './album.ts', api: PhotoAlbumTestApi } },

@@ -7,7 +7,7 @@ import { expect, onTestFinished } from 'vitest';
 
 const root = path.resolve(import.meta.dirname, '../..');
 
-/** The text of a page of docs/ under a heading, or before the first one. */
+/** Returns the text of a page in docs/ under a heading, or the text before the first heading. */
 export function readDocsSection(page: string, heading = ''): string {
   const sections = readFileSync(path.join(root, `docs/${page}.md`), 'utf8').split('\n## ');
   return sections.find((section) => section.startsWith(heading)) ?? '';

@@ -1,4 +1,4 @@
-// This import tells tidy which server the example needs.
+// This import tells the repository linter (tools/tidy) that the example needs network namespaces.
 import 'holdfast/service/testing/netns';
 import { it } from 'vitest';
 import { expectDocsExampleOutput, readDocsSection } from './example.ts';

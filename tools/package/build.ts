@@ -1,4 +1,4 @@
-// Compiles src into dist: JavaScript with declarations, generated code and the console's built page.
+// Compiles src into dist: JavaScript with declarations, generated code and the console's built web front end.
 
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

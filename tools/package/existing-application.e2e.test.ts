@@ -14,7 +14,9 @@ import {
 
 const bin = join(import.meta.dirname, '../../src/cli/bin.mjs');
 
-/** The recording and the OpenAPI document name a decoy, which must see no connection. */
+/**
+ * The recorded traffic and the OpenAPI document point to a decoy server, which must receive no connection.
+ */
 async function giftCards() {
   const cwd = mkdtempSync(join(tmpdir(), 'holdfast-cards-'));
   const connections = [];

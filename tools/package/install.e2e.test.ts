@@ -1,4 +1,5 @@
-// The shortest way of a new user. package.soak.ts tries the other package managers, Nodes and sources.
+// Tests a new user's shortest installation path. package.soak.ts tests the other package managers, Node
+// versions and installation sources.
 
 import fs from 'node:fs';
 import os from 'node:os';
@@ -14,7 +15,7 @@ import { expectLibraryToWork, openTerminal, packCheckout, smokeTestStarterApp } 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-install-')));
 afterAll(() => fs.promises.rm(work, { recursive: true, force: true }), 120_000);
 
-/** It has this checkout's Node, so that none is fetched. */
+/** Opens a terminal with this checkout's Node on its PATH, so that no Node is downloaded. */
 function terminal(folder) {
   const user = openTerminal(work, folder);
   user.env.PATH = path.dirname(process.execPath) + path.delimiter + user.env.PATH;

@@ -115,7 +115,7 @@ describe('the package', { timeout }, () => {
     await terminal('.', 22).run(`first/node_modules/.bin/holdfast init ${name} --example ${name}`);
     const user = terminal(name, 22);
     await user.run('pnpm install && pnpm run --if-present build && pnpm run check');
-    // Its password hashes need a newer Node.
+    // The barbershop's password hashing needs a newer Node version.
     if (name === 'barbershop') user.env.HOLDFAST_NODE = 'pinned';
     const example = await startProjectTopology(user);
     await expect.poll(() => example.get(target), { timeout: 60_000 }).toMatch(expected);

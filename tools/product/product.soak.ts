@@ -46,7 +46,7 @@ async function postgres() {
   return database.env;
 }
 
-/** Starts the shop with its stand-ins and empty data. */
+/** Starts the shop with its mock external services and empty data. */
 async function start({ cwd, env: inherited }, command, database) {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;

@@ -7,13 +7,13 @@ import os from 'node:os';
 import path from 'node:path';
 
 /**
- * A test project for the set-up, with two packages and a registry to install them from. Everything, including
- * npm's cache, is in one temporary folder.
+ * A test project for the set-up script, with two packages and an npm registry to install them from.
+ * Everything, including npm's cache, is in one temporary folder.
  */
 export interface SetupTestProject {
   readonly root: string;
   readonly registry: FakeNpmRegistry;
-  /** Starts the set-up; the registry is `registry` unless `online` is false. */
+  /** Starts the set-up script. It uses the test's `registry`, unless `online` is false. */
   run(options?: { readonly online?: boolean }): SetupScriptRun;
   lock(change: (packages: Record<string, Record<string, unknown>>) => void): void;
   exists(name: string): boolean;
@@ -23,7 +23,7 @@ export interface SetupTestProject {
 export interface SetupScriptRun {
   readonly pid: number;
   readonly ended: Promise<{ readonly status: number | null; readonly said: string }>;
-  /** Resolves once the set-up has printed this text. */
+  /** Resolves once the set-up script has printed this text. */
   says(text: string): Promise<void>;
 }
 
@@ -31,7 +31,10 @@ export interface FakeNpmRegistry {
   readonly url: string;
   /** The packages that were downloaded, in order. */
   readonly downloads: string[];
-  /** Sets how downloads respond: at once, not until the mode changes, or one of them with status 500. */
+  /**
+   * Sets how the registry responds to downloads: at once, not until the mode changes, or with status 500 for
+   * one of the packages.
+   */
   set(mode: Mode): void;
 }
 
@@ -42,7 +45,10 @@ interface Package {
   readonly archive: Buffer;
 }
 
-/** `node-pinned`, of version `nodeVersion`, brings a Node that only prints its version; `plain` is empty. */
+/**
+ * Creates a project with two packages: `node-pinned`, of version `nodeVersion`, contains a fake Node that
+ * only prints its version, and `plain` is empty.
+ */
 export async function createSetupTestProject(nodeVersion = '1.0.0'): Promise<SetupTestProject> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast setup '));
   const root = path.join(folder, 'project');

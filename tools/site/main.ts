@@ -33,7 +33,7 @@ function install(): void {
   execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], options);
 }
 
-// Node calls the type stripping that `readRepositoryTree` uses experimental.
+// Silences Node's warning that type stripping, which `readRepositoryTree` uses, is experimental.
 process.removeAllListeners('warning');
 const tree = readRepositoryTree(root);
 // VitePress checks links to pages, but not those to headings or to source files.

@@ -7,7 +7,10 @@ const { posix } = path;
 
 const isPage = (file: string): boolean => file.endsWith('.md') && !file.includes('/testdata/');
 
-/** The manual is the root of the site, and the rest of the repository is under `project`. */
+/**
+ * Maps a file to its path on the site. The manual (docs/) is the root of the site, and the rest of the
+ * repository is under `project`.
+ */
 function placeOf(file: string): string {
   const place = file.startsWith('docs/') ? file.slice('docs/'.length) : `project/${file}`;
   return place.replace(/README\.md$/, 'index.md');
@@ -32,7 +35,7 @@ export function writeDocsSitePages(tree: RepositoryTree, root: string, folder: s
       const named = posix.join(posix.dirname(file), target).replace(/\/$/, '');
       const found = [named, `${named}/README.md`].find((each) => pages.has(each));
       const isImage = /\.(png|svg)$/.test(named);
-      // The site has no source files, so such a link becomes the file's path.
+      // The site has no source files, so a link to a source file is replaced by the file's path as text.
       if (found === undefined && !isImage)
         return named.endsWith(label) ? `\`${named}\`` : `${label} (\`${named}\`)`;
       if (isImage) write(named, fs.readFileSync(path.join(root, named)));
@@ -43,7 +46,7 @@ export function writeDocsSitePages(tree: RepositoryTree, root: string, folder: s
   }
 }
 
-/** Vue would take `<name>` in a sentence for an element. */
+/** Vue would parse `<name>` in a sentence as an HTML element. */
 function withoutTags(markdown: string): string {
   const code = blankOutMarkdownCode(markdown);
   return markdown.replace(/<(?!http|a |\/a>)/g, (sign, offset) => (code[offset] === '<' ? '&lt;' : sign));

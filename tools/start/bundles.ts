@@ -6,13 +6,16 @@ import type { Plugin } from 'rolldown';
 const root = path.resolve(import.meta.dirname, '../..');
 const cache = path.join(root, 'node_modules/.cache/holdfast/bundles');
 
-/** No program that imports a user's module: that would get a second copy of Holdfast. */
+/**
+ * The programs to bundle. A program that imports a user's module is excluded, because that module would load
+ * a second copy of Holdfast.
+ */
 const programs = ['src/servers/{registry,gateway,collector,console}/main.ts', 'systems/*/*/main.ts'];
 
 /** Native code, and large packages that are loaded only on demand. */
 const external = /^(@duckdb\/.*|redis|pino|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
 
-/** The programs share most of their files. */
+/** Modification times are cached, because the programs share most of their source files. */
 const modified = new Map<string, number | undefined>();
 
 function modifiedMs(file: string): number | undefined {
@@ -63,7 +66,10 @@ async function build(main: string, bundle: string): Promise<void> {
   fs.writeFileSync(`${bundle}.json`, JSON.stringify(inputs));
 }
 
-/** Notes Holdfast's own files, and keeps what they find relative to themselves. */
+/**
+ * A bundler plugin that reports each of Holdfast's own source files to `note`, and preserves their
+ * `import.meta` paths, so that relative file lookups still work.
+ */
 function sourcesOf(note: (file: string) => void): Plugin {
   return {
     name: 'sources',
@@ -71,7 +77,8 @@ function sourcesOf(note: (file: string) => void): Plugin {
       filter: { id: { include: /\.[jt]s$/, exclude: /node_modules/ } },
       async handler(file) {
         note(file);
-        // The bundler follows a plain `require`, and keeps it lazy.
+        // Replace `createRequire` with a plain `require`, which the bundler can follow and still loads
+        // lazily.
         const code = fs
           .readFileSync(file, 'utf8')
           .replace("createRequire(import.meta.url)('kysely')", "require('kysely')")

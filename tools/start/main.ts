@@ -1,5 +1,5 @@
-// `npm start`: runs `holdfast up`, whose processes make their first start from bundles. That takes half the
-// CPU, because loading a thousand modules costs more than all else that a service does when it starts.
+// `npm start`: runs `holdfast up`, whose processes are first started from bundles. That halves the CPU time,
+// because loading a thousand modules costs more than all the rest of a service's startup.
 import { ensureProgramBundles } from './bundles.ts';
 
 process.env.HOLDFAST_BUNDLES = JSON.stringify(await ensureProgramBundles());

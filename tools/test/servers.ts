@@ -8,11 +8,11 @@ import net from 'node:net';
  */
 interface NeededServer {
   readonly name: string;
-  /** The package that programs use it through. */
+  /** The npm package of this server's client library. */
   readonly client?: string;
   readonly title: string;
   isThere(): Promise<boolean>;
-  /** How to get it. */
+  /** Instructions for installing or starting the server. */
   readonly start: string;
 }
 
@@ -21,7 +21,7 @@ const servers: readonly NeededServer[] = [
     name: 'redis',
     client: 'redis',
     title: 'Redis at 127.0.0.1:6379',
-    // The tests also start Redis servers of their own, so the program is needed too.
+    // The tests also start Redis servers of their own, so the `redis-server` executable is needed too.
     isThere: async () => succeeds('redis-server', '--version') && (await listens(6379)),
     start: 'redis-server --save "" (Debian: apt-get install redis-server)',
   },
@@ -69,7 +69,10 @@ export interface ExcludedTests {
   readonly remarks: readonly string[];
 }
 
-/** Excludes the tests whose server is missing. In CI none is excluded, so a missing server fails them. */
+/**
+ * Excludes the tests that need a server that is missing. In CI no test is excluded, so a missing server fails
+ * those tests.
+ */
 export async function excludeTestsWithoutServer(root: string, isCi: boolean): Promise<ExcludedTests> {
   const missing = isCi ? [] : await missingServers(root);
   return {

@@ -17,7 +17,9 @@ interface Report {
   }[];
 }
 
-/** Runs vitest with the user's own arguments. `strict`, as in CI: a skipped test counts as failed. */
+/**
+ * Runs vitest with the user's own arguments. With `strict`, which CI uses, a skipped test counts as failed.
+ */
 export async function runVitest(
   root: string,
   args: readonly string[],
@@ -64,7 +66,8 @@ export function vitestRunOutcomeOf(
         remarks.push(`Skipped${strict ? ', which CI does not accept' : ''}: ${file} > ${fullName}`);
       }
     }
-    // A file that could not be loaded, or whose hooks failed, has no failed test to show for it.
+    // A file that could not be loaded, or whose hooks failed, reports no failed test, so its failure is
+    // counted here.
     if (status === 'failed' && failed === failedBefore) {
       failed++;
       remarks.push(`Failed: ${file}`);

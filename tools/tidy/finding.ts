@@ -4,7 +4,7 @@ import type { RepositoryTree } from './tree.ts';
 export interface LintFinding {
   readonly file: string;
   readonly line: number;
-  /** One sentence: what is wrong, and what would be right where that is not plain. */
+  /** One sentence that says what is wrong and, unless it is obvious, how to fix it. */
   readonly sentence: string;
 }
 
@@ -13,7 +13,7 @@ export interface LintRule {
   check(tree: RepositoryTree): Iterable<LintFinding>;
 }
 
-/** A finding with the rule that made it, as it is printed. */
+/** Formats a finding for printing, together with the rule that reported it. */
 export function formatLintFinding(rule: LintRule, finding: LintFinding): string {
   return `${finding.file}:${finding.line} ${rule.name}: ${finding.sentence}`;
 }

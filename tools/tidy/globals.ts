@@ -3,7 +3,7 @@ import { walkAst } from './walk.ts';
 
 export interface GlobalVariableUse {
   readonly name: string;
-  /** `random` for `Math.random`. */
+  /** The accessed property of the global, such as `random` for `Math.random`. */
   readonly member: string | undefined;
   readonly node: Node;
 }

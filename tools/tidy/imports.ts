@@ -4,10 +4,10 @@ import type { AnyNode, Program } from 'acorn';
 import type { PackageManifest } from './files.ts';
 import { lineNumberAtOffset, lineNumberOfNode, walkAst } from './walk.ts';
 
-/** One place where a file imports from another, or exports what another has. */
+/** An import or re-export statement of a file. */
 export interface ImportSite {
   readonly line: number;
-  /** As it is written. */
+  /** The module specifier, as written in the source. */
   readonly specifier: string;
   /** Nothing is loaded at run time: `import type`, `export type`, or `import('...')` within a type. */
   readonly typeOnly: boolean;

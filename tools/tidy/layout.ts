@@ -1,4 +1,7 @@
-/** The order of src: a folder may import from earlier rows only, never from its own row or a later one. */
+/**
+ * The layers of src, one per row: a folder may import from earlier rows only, never from its own row or a
+ * later row.
+ */
 export const layerOrder: readonly (readonly string[])[] = [
   ['foundation/std'],
   ['foundation/local-sockets'],
@@ -74,7 +77,10 @@ export const testOnlyFolders: readonly string[] = [
   'verification/virtual-node',
 ];
 
-/** Folders whose behaviour tests use them as an application does, through a folder of a later row. */
+/**
+ * Exceptions to the layer order: the tests of each folder here may import the listed folders of higher
+ * layers, to exercise the folder as an application does.
+ */
 export const upwardTestImports: Readonly<Record<string, readonly string[]>> = {
   'application/background': [
     'application/api',
@@ -97,7 +103,10 @@ export function layerRankOf(folder: string): number | undefined {
 /** The folders of src that hold other folders. */
 const groups = ['foundation', 'network', 'storage', 'application', 'verification', 'operations', 'entries'];
 
-/** `foundation/std` for a file in it, and `cli` for one in `src/cli`; otherwise undefined. */
+/**
+ * Returns the folder of src that contains a file, such as `foundation/std` or `cli`, or undefined if there is
+ * none.
+ */
 export function srcFolderOf(file: string): string | undefined {
   const [top, first = '', second, ...rest] = file.split('/');
   if (top !== 'src' || second === undefined) return undefined;
@@ -105,18 +114,23 @@ export function srcFolderOf(file: string): string | undefined {
   return rest.length > 0 ? `${first}/${second}` : undefined;
 }
 
-/** `echo` for `systems/echo/system.ts`. */
+/**
+ * Returns the name of the example system that contains a file, such as `echo` for `systems/echo/system.ts`.
+ */
 export function exampleSystemNameOf(file: string): string | undefined {
   return /^systems\/([^/]+)\//.exec(file)?.[1];
 }
 
-/** `src/foundation/std` or `systems/echo`: what a file belongs to. */
+/**
+ * Returns the folder of src or the example system that contains a file, such as `src/foundation/std` or
+ * `systems/echo`.
+ */
 export function owningFolderOf(file: string): string | undefined {
   const folder = srcFolderOf(file);
   return folder === undefined ? /^systems\/[^/]+(?=\/)/.exec(file)?.[0] : `src/${folder}`;
 }
 
-/** A test, or what only tests use: a folder called testing. */
+/** Whether the file is a test, or test support code in a folder called `testing`. */
 export function isTestFile(file: string): boolean {
   return /\.(test|fuzz|bench|soak)\.ts$|\/testing\/|^templates\/.*-test\.ts$/.test(file);
 }
@@ -136,7 +150,7 @@ export function isGeneratedFile(file: string): boolean {
   return file.includes('/gen/');
 }
 
-/** A protocol's state machine, in src or in a system. */
+/** Whether the file is part of a protocol's state machine (its core), in src or in an example system. */
 export function isProtocolCoreFile(file: string): boolean {
   return /^(src|systems)\/.*\/core\//.test(file) && !isTestFile(file);
 }

@@ -3,7 +3,8 @@ import { formatLintFinding } from './finding.ts';
 import { lintRules } from './rules.ts';
 import { readRepositoryTree } from './tree.ts';
 
-// Silences Node's warning that the type stripping, which tidy parses with, is experimental. Node is pinned.
+// Silences Node's warning that type stripping, which this linter uses to parse files, is experimental. The
+// Node version is pinned, so the feature cannot change unnoticed.
 process.removeAllListeners('warning');
 
 const startMs = performance.now();

@@ -17,7 +17,7 @@ export interface RepositoryTree {
 }
 
 const ignored = new Set(['node_modules', '.git', '.holdfast', '.cache', 'coverage', 'dist']);
-/** It is written as users write theirs, and not by these rules. */
+/** This sample project is written as a user would write it, so the lint rules do not apply to it. */
 const userProject = 'tools/product/workspace';
 const textual = /\.(ts|tsx|mjs|js|json|md|sh|proto|ya?ml|html|css)$/;
 
@@ -59,7 +59,7 @@ function readManifest(text: string | undefined): PackageManifest {
   const empty: PackageManifest = { name: '', exports: {}, bin: {}, scripts: {}, dependencies: {} };
   const manifest =
     text === undefined ? empty : { ...empty, ...(JSON.parse(text) as Partial<PackageManifest>) };
-  // An export with conditions counts as its default.
+  // For a conditional export, only the `default` target is considered.
   const exports = Object.entries(manifest.exports).map(([name, target]) => [
     name,
     Object(target).default ?? target,

@@ -1,5 +1,6 @@
-// The shop that `holdfast init` of an earlier release wrote, unchanged, while its processes move from that
-// release to this one. Needs PostgreSQL at 127.0.0.1:5432, and the release's commit in git.
+// Tests the unchanged shop project that `holdfast init` of an earlier release generated, while its processes
+// are upgraded from that release to this one. Needs PostgreSQL at 127.0.0.1:5432, and the release's commit in
+// git.
 
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
@@ -62,7 +63,10 @@ async function lock(service, table) {
   return () => client.end();
 }
 
-/** The status of each order. None is sent twice, so only the platform can finish one that was cut off. */
+/**
+ * The response status of each order. The test never resends an order, so only Holdfast itself can finish an
+ * order that was interrupted.
+ */
 const statuses = new Map();
 const withStatus = (...wanted) =>
   [...statuses].flatMap(([id, status]) => (wanted.includes(status) ? id : []));
@@ -74,7 +78,9 @@ async function order(instance, more = {}) {
   statuses.set(id, response?.status ?? 0);
 }
 
-/** Four customers. Every fifth order is for an item that is sold, so its payment is refunded. */
+/**
+ * Starts four customers. Every fifth order is for an item that is already sold, so its payment is refunded.
+ */
 function startLoad() {
   let isOver = false;
   const customers = Array.from({ length: 4 }, async () => {

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { loadPeerLibrary } from '../../calls/peers.ts';
 
 const [target] = process.argv.slice(2);
-// Without an agent it opens a connection for each request.
+// Without an HTTP agent, the proxy opens a connection for each request.
 const proxy = loadPeerLibrary('http-proxy-3').createProxyServer({
   target,
   agent: new Agent({ keepAlive: true }),

@@ -48,7 +48,7 @@ function member(address: string, addresses: readonly string[]): StoreServerSpec 
         NODE_COMPILE_CACHE: compiled,
       },
     }),
-    // A write confirmed by every disk proves that all replicas are up and linked.
+    // A write that every replica has stored durably proves that all replicas are up and connected.
     isReady: () => isWrittenOn(addresses.length, `http://${address}/kvs/is-ready`),
     async read(key) {
       const { value } = await requestJson(`http://${address}/kvs/${key}`);

@@ -49,7 +49,7 @@ export class StoreServerCluster {
     this.#members = members;
   }
 
-  /** Starts all at once, and waits until each takes requests. */
+  /** Starts all servers at once, and waits until each accepts requests. */
   static async start(
     name: string,
     folder: string,

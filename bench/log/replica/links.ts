@@ -4,7 +4,10 @@ import type { ReplicatedLog } from 'holdfast/replicated-log';
 import { must } from 'holdfast/std';
 import type { KeyValueMachine } from './values.ts';
 
-/** Requests over link. The payload of `put` is a command as it stands in the log; that of `get` is a key. */
+/**
+ * The request kinds of the binary link protocol. The payload of `put` is a command as stored in the log, and
+ * the payload of `get` is a key.
+ */
 export const keyValueRequestKinds = { put: 1, get: 2 } as const;
 
 interface ServeOptions extends Pick<LinksOptions, 'address' | 'session'> {

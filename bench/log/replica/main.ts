@@ -10,8 +10,9 @@ import { serveKeyValueOverLinks } from './links.ts';
 import { KeyValueMachine } from './values.ts';
 
 /**
- * One replica of a key-value store on the replicated log, with as much of etcd as the benchmark needs. Peers
- * and HTTP share one port, as in any service. Link clients use another.
+ * One replica of a key-value store on the replicated log, with only the etcd features that the benchmark
+ * needs. Peer traffic and HTTP share one port, as in any service. Clients of the binary link protocol use a
+ * second port.
  */
 const { ID, MEMBERS, DATA_DIR, LINK_ADDRESS, PORT } = process.env;
 const members = must(MEMBERS, 'MEMBERS')

@@ -11,10 +11,15 @@ import {
 
 const [address = ''] = process.argv.slice(2);
 const traffic = new SocketTrafficCounter();
-/** The same lease as ours, renewed after a third of it as etcd's own client does. */
+/**
+ * The same lease duration as Holdfast's registry uses. It is renewed after a third of that time, as in etcd's
+ * own client.
+ */
 const leaseS = 6;
 
-/** A lease, a key under it, and one stream on which the lease is kept alive. */
+/**
+ * An instance registered in etcd: a lease, a key attached to it, and one stream that keeps the lease alive.
+ */
 class EtcdAnnouncer implements RegisteringInstance {
   readonly #index: number;
   readonly #client = new EtcdClient(address);

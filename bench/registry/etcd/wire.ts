@@ -110,7 +110,7 @@ const methods = {
   watch: method('Watch/Watch', true),
 };
 
-/** Ends the benchmark, since results from a peer that could not keep up would be meaningless. */
+/** Ends the benchmark, because the results would be meaningless if etcd could not keep up. */
 function gaveUp(message: string): never {
   console.error(`etcd did not keep up; measure again when the machine is less busy: ${message}`);
   process.exit(1);

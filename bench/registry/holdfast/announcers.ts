@@ -47,7 +47,10 @@ class HoldfastAnnouncer implements RegisteringInstance {
     else this.#announcement?.setState(moment);
   }
 
-  /** An unconfirmed deregistration is lost, so the registry next hears of the new incarnation. */
+  /**
+   * A deregistration that the registry did not confirm is lost, so the instance counts as unlisted until its
+   * next incarnation registers.
+   */
   #gone(confirmed: boolean): void {
     if (!confirmed) this.listedUs = undefined;
   }

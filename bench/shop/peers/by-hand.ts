@@ -13,7 +13,7 @@ await run({
   taskList: {
     mail: async (order: Order) => void (await shopDatabasePool.query(shopSqlStatements.mail(order))),
   },
-  // The batching that its manual advises for throughput.
+  // The batching options that graphile-worker's manual recommends for throughput.
   preset: {
     worker: {
       localQueue: { size: 500 },

@@ -1,4 +1,5 @@
-// What both peers share with the project that `holdfast init` writes: its tables, input and routes.
+// The tables, input and routes that both comparison shops share with the project that `holdfast init`
+// generates.
 
 import type { AddressInfo } from 'node:net';
 import { type FastifyInstance, fastify } from 'fastify';

@@ -18,7 +18,7 @@ export default defineScenario({
     return prices;
   },
 
-  // Each stored order has the price that was asked for, and is booked and receipted once.
+  // Each stored order has the requested price, and has exactly one booking and one receipt.
   async invariant({ client, database, result: prices }) {
     const orders = await client(Shop).list();
     for (const { id, cents } of orders) assert.equal(cents, prices.get(id), 'An order has another price.');

@@ -20,7 +20,8 @@ const keys = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6', 'k7', 'k8'];
 const calmGapMs = 250;
 
 /**
- * One incarnation of the calling program. It calls at random times, and every step of its core is checked.
+ * One incarnation of the calling program. It makes calls at random times, and invariants are checked after
+ * every step of its client state machine.
  */
 export class SimulatedCaller implements ExchangeContext {
   readonly host: Host;
@@ -86,7 +87,7 @@ export class SimulatedCaller implements ExchangeContext {
     ];
   }
 
-  /** To be called after every event. */
+  /** Checks the caller's invariants. Call it after every simulation event. */
   look(isPaused: boolean): void {
     const nowMs = this.host.clock.nowMs();
     if (isPaused) {
@@ -150,7 +151,10 @@ export class SimulatedCaller implements ExchangeContext {
     this.#upstream.start(call, options);
   }
 
-  /** Some calls are cancelled at once. If such a call was a probe, another probe must follow. */
+  /**
+   * Returns the options for a call after all faults are healed. Some calls are cancelled at once: if such a
+   * call was a circuit breaker's probe, another probe must follow.
+   */
   #calmTerms(): CallOptions {
     const signal = this.#prng.chance(0.3) ? this.#signal(1 + this.#prng.below(5)) : undefined;
     return { ...this.#plainTerms(), signal };
@@ -174,7 +178,8 @@ export class SimulatedCaller implements ExchangeContext {
       timeoutMs,
       idempotent,
       isWithinRetry,
-      // Derive these without new random draws, so that known seeds keep their runs.
+      // These options are derived without drawing new random numbers, so that known seeds still reproduce the
+      // same runs.
       isStream: lasts && timeoutMs % 3 !== 1,
       becomesStream: lasts && timeoutMs % 3 === 1,
       isCounted: timeoutMs % 3 === 2,

@@ -21,7 +21,7 @@ export class SimulatedInstanceDiscovery implements Discovery {
     this.#names = names;
   }
 
-  /** Serves one caller, in its latest incarnation. */
+  /** Supports only one watcher: the caller's latest incarnation. */
   watch(_service: string, listener: (view: DiscoveryView) => void): () => void {
     this.#listener = listener;
     listener(this.#view);

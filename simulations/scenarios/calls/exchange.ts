@@ -45,7 +45,7 @@ export interface ExchangeContext {
 export class SimulatedCall extends Exchange {
   readonly request: SimulatedRequest;
   readonly deadlineMs: number;
-  /** The caller was paused meanwhile, so the exchange could not end in time. */
+  /** Whether the calling process was paused during the call, so that the call could not meet its deadline. */
   paused = false;
   readonly #books: ExchangeContext;
   #ended = false;

@@ -4,7 +4,7 @@ import type { UpstreamCallMutant } from './mutants.ts';
 
 const calls = { folder: 'network/calls', entry: 'driver/upstream.ts' } as const;
 
-/** The calls' driver and core with one mistake in them. */
+/** Loads a copy of the service client's driver and state machine with one planted bug. */
 export function loadUpstreamDriver(mutant: UpstreamCallMutant): typeof UpstreamDriver {
   return (loadMutant(calls, mutant) as { UpstreamDriver: typeof UpstreamDriver }).UpstreamDriver;
 }

@@ -1,7 +1,9 @@
 import type { SourceMutant } from '../../load-mutant.ts';
 import type { CallInvariantName } from './rules.ts';
 
-/** A mistake planted in the source of calls. Only the rule it names may find it. */
+/**
+ * A bug planted in the source of the service client. Only the invariant that it names counts as detecting it.
+ */
 export interface UpstreamCallMutant extends SourceMutant {
   readonly rule: CallInvariantName;
 }

@@ -1,7 +1,10 @@
 import type { Balance, UpstreamPolicy } from 'holdfast/calls';
 import type { Prng } from 'holdfast/std';
 
-/** `ordinary` allows any fault. `poison` and `fast-failing` inject only that fault, to isolate its effect. */
+/**
+ * `ordinary` allows any fault. To isolate one fault's effect, `poison` injects only requests that fail on
+ * every instance, and `fast-failing` only an instance that fails at once.
+ */
 export type FaultMode = 'ordinary' | 'poison' | 'fast-failing';
 
 /** The parameters of a run, drawn at its start. */

@@ -16,7 +16,7 @@ export const callInvariants = {
 
 export type CallInvariantName = keyof typeof callInvariants;
 
-/** Where broken rules are reported. The first one counts. */
+/** Collects invariant violations. Only the first violation is reported. */
 export class InvariantViolations {
   problem: string | undefined;
   readonly #only: CallInvariantName | undefined;

@@ -37,7 +37,7 @@ export function callsScenario(mutant?: UpstreamCallMutant): Scenario {
   };
 }
 
-/** The profile for the regimes `poison` and `fast-failing`, which have no network or host faults. */
+/** The fault profile for the modes `poison` and `fast-failing`, which have no network or host faults. */
 const quiet = { ...calm };
 
 const faultKinds = [

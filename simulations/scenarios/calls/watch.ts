@@ -22,7 +22,7 @@ export interface InstanceSnapshot {
   readonly latencyMs: number;
 }
 
-/** One step of a core: its event, its effects and the previous state. */
+/** One transition of the client's state machine: its event, its effects and the previous state. */
 export interface UpstreamTransition {
   readonly core: UpstreamStateMachine;
   readonly event: UpstreamInputEvent;
@@ -44,7 +44,7 @@ export interface UpstreamInvariantCheck {
   stepped(step: UpstreamTransition): void;
 }
 
-/** Passes every later step of a core to the checks. */
+/** Passes every later transition of the client's state machine to the invariant checks. */
 export function attachInvariantChecks(
   core: UpstreamStateMachine,
   checks: readonly UpstreamInvariantCheck[],

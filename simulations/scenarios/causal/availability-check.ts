@@ -1,12 +1,15 @@
 import { decodeToken, type StoreResult } from 'holdfast/causal-store';
 import type { SimulatedReplica } from './replica.ts';
 
-/** How long a fault may still affect a replica, which reads its disk or retries a full one. */
+/**
+ * How long a replica may take to recover from a fault, because it must read its disk or retry writes to a
+ * full disk.
+ */
 const recoveryMs = 3_000;
 
 /**
  * Checks that a replica, partitioned or not, responds in time and successfully, as long as its machine is
- * healthy and it has what the client has seen.
+ * healthy and it has applied every write that the client has seen.
  */
 export class AvailabilityCheck {
   readonly #replica: SimulatedReplica;
@@ -14,7 +17,7 @@ export class AvailabilityCheck {
   readonly #sinceMs: number;
   readonly #isOwed: boolean;
 
-  /** Create it when the request reaches the replica's machine. */
+  /** Create the check when the request reaches the replica's machine. */
   constructor(replica: SimulatedReplica, kind: 'get' | 'put' | 'delete', token: string, nowMs: number) {
     this.#replica = replica;
     this.#kind = kind;
@@ -32,8 +35,8 @@ export class AvailabilityCheck {
 }
 
 /**
- * Whether a replica must serve the request. It need not accept writes while it publishes a snapshot. This is
- * true for one that is not running.
+ * Whether a replica must serve the request. It need not accept writes while it publishes a snapshot. Returns
+ * true for a replica that is not running.
  */
 function canServe({ store }: SimulatedReplica, kind: string, token: string): boolean {
   if (store === undefined) return true;

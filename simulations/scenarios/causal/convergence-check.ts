@@ -9,7 +9,7 @@ const quietMs = 6_000;
 
 /** A request must get its expected response within this time. */
 const patienceMs = 3_000;
-/** With small buffers, dropped records are exchanged again only after some seconds. */
+/** The timeout with small buffers, where replicas resend dropped records only after some seconds. */
 const patienceOfSmallMs = 15_000;
 const againMs = 100;
 
@@ -28,8 +28,8 @@ type Success = Extract<StoreResult, { readonly token: string }>;
 
 /**
  * Checks the store after all faults are healed and it has settled. Writes reported as quarantined must be in
- * a file. Then each replica takes a write that all disks confirm, and every other replica must have it at
- * once. Finally the write is deleted everywhere.
+ * a quarantine file. Then each replica accepts a write that all replicas store durably, and every other
+ * replica must serve it at once. Finally the write is deleted everywhere.
  */
 export class ConvergenceCheck implements QuarantineFileContents {
   readonly #options: ConvergenceCheckOptions;

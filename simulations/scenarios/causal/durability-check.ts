@@ -5,7 +5,7 @@ import type { SimulatedReplica } from './replica.ts';
 export interface AcknowledgedWrite {
   readonly token: string;
   readonly by: SimulatedReplica;
-  /** The minimum number of disks that confirmed it. */
+  /** The minimum number of replicas that confirmed the write as durable. */
   readonly copies: number;
   /** When the replica acknowledged it, in virtual time. */
   readonly atMs: number;
@@ -28,12 +28,13 @@ export interface QuarantineFileContents {
 type Version = ReturnType<typeof versionOf>;
 
 /**
- * Checks that every acknowledged write survives. A covered dot is not enough, because the writes of an
- * abandoned incarnation also count as covered. The write, or a later one of its key, must determine the key's
- * value or be in a quarantine file. Only a write confirmed by a single disk may be lost, with that disk.
+ * Checks that every acknowledged write survives. It is not enough that a version vector covers the write's
+ * dot (origin and sequence number), because the writes of an abandoned incarnation also count as covered. The
+ * write, or a later write to its key, must determine the key's value or be in a quarantine file. Only a write
+ * that was durable on a single disk may be lost, and only with that disk.
  */
 export class DurabilityCheck {
-  /** Every write that some replica has applied, by its dot. */
+  /** Every write that some replica has applied, by its dot (origin and sequence number). */
   readonly #writes = new Map<string, Write>();
   readonly #acknowledged: AcknowledgedWrite[] = [];
 

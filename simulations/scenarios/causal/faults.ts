@@ -2,8 +2,8 @@ import { type FaultProfile, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
 
 /**
- * Half of the runs get a random half of all faults. The others repeat one fault, without those that would
- * mask it: power cuts during heavy writing, disks restored from old copies, or partitions.
+ * Half of the runs get a random half of all fault kinds. The other runs repeat one fault, without any fault
+ * that would mask it: power cuts during heavy writing, disks restored from old copies, or partitions.
  */
 export function randomCausalStoreFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { downHostsMax: prng.chance(0.3) ? 9 : 1 });

@@ -40,7 +40,10 @@ export function loadOpenCausalStore(mutant: CausalStoreMutant): typeof openCausa
   return (loadMutant(causalStore, mutant) as { openCausalStore: typeof openCausalStore }).openCausalStore;
 }
 
-/** The minimum of the vectors that peers pull with, whether or not their records have arrived here. */
+/**
+ * Buggy replacement code. It takes the minimum of the version vectors in peers' pull requests, whether or not
+ * those peers' records have arrived at this replica.
+ */
 const plainMinimum = `
     peer.vector = accepted;
     const { state } = ledger;

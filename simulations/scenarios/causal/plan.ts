@@ -13,9 +13,9 @@ export interface CausalScenarioParameters {
   readonly thinkMs: number;
   /** How often a session moves to another replica. */
   readonly moveChance: number;
-  /** The maximum number of disks that a write requests. */
+  /** The maximum number of durable copies that a write requests. */
   readonly copiesMax: number;
-  /** Mean time between changes of the members by an operator; 0 for none. */
+  /** Mean time between an operator's membership changes; 0 for none. */
   readonly viewChangeEveryMs: number;
   /** Mean time between power cuts of all replicas at once; 0 for none. */
   readonly blackoutEveryMs: number;

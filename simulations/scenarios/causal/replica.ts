@@ -33,7 +33,7 @@ export class SimulatedReplica {
   readonly name: string;
   readonly #options: ReplicaOptions;
   #store: CausalStore | undefined;
-  /** The damage reported in the journal's files. */
+  /** The corruption that the replica has reported in its journal files. */
   readonly #found: { readonly file: string; readonly atMs: number }[] = [];
   /** The number of writes reported as quarantined in this incarnation. */
   quarantined = 0;
@@ -57,7 +57,7 @@ export class SimulatedReplica {
     return this.#options.machine.up ? this.#store : undefined;
   }
 
-  /** Also undefined while the replica is paused, since it responds to no request then. */
+  /** Like `store`, but also undefined while the replica is paused, since it responds to no request then. */
   get answering(): CausalStore | undefined {
     return this.#options.machine.paused ? undefined : this.store;
   }
@@ -68,8 +68,8 @@ export class SimulatedReplica {
   }
 
   /**
-   * Whether the disk may have lost data that was durable at that time: it was replaced by an older copy or an
-   * empty disk, or a start found corruption in a file that had bit rot.
+   * Whether the disk may have lost data that was durable at `durableMs`: it was replaced by an older copy or
+   * an empty disk, or the replica found corruption at start-up in a file that had bit rot.
    */
   mayHaveLost(durableMs: number): boolean {
     return this.#options.machine.damages.some((damage) => {
@@ -147,14 +147,15 @@ export class SimulatedReplica {
         if (!opened.ok) {
           simulation.note(name, 'not-opened', opened.message);
           const again = (): void => void host.clock.setTimer(retryMs, () => this.#run(host));
-          // The snapshot's contents exist nowhere else on this disk, so the journal is moved away, as the
-          // message advises.
+          // A corrupt snapshot cannot be rebuilt from this disk, so the journal is removed, as the error
+          // message advises the operator.
           if (opened.message.includes('is damaged')) emptyFolder(host.disk, `${folder}/journal`, again);
           else again();
           return;
         }
         this.#store = opened.store;
-        // Writes that were durable but not yet applied when the last incarnation ended were never reported.
+        // Report all recovered writes, because `onWrite` never saw those that were durable but not yet
+        // applied when the last incarnation ended.
         for (const write of opened.store.replica.ledger.state.table.writes()) onWrite(write);
         listen(host, opened.store);
       },

@@ -10,7 +10,10 @@ import { type CausalScenarioParameters, randomCausalParameters } from './plan.ts
 import { causalReplicaPort, SimulatedReplica } from './replica.ts';
 import { CausalClientSession } from './session.ts';
 
-/** States are compared at this interval of events. Applied records are checked at every event. */
+/**
+ * Replica states are compared once per this many simulation events. Applied records are checked at every
+ * event.
+ */
 const lookEvery = 200;
 
 /**
@@ -143,8 +146,10 @@ class CausalSubject implements Subject {
   }
 
   /**
-   * Checks that tokens are monotonic: a replica that covers the new one covers the old one, by its vector or
-   * in effect. A rejoining replica resubmits a write with its dependencies, whose own dots may arrive later.
+   * Checks that causal tokens are monotonic: a replica that covers the new token must also cover the old
+   * token, either in its version vector or because the old token's writes have taken effect. The second case
+   * arises when a rejoining replica resubmits a write with its dependencies, whose original ids (dots) may
+   * arrive later.
    */
   #onToken(before: string, after: string): void {
     const older = decodeToken(before, 0);
@@ -192,7 +197,7 @@ class CausalSubject implements Subject {
     const at = this.#replicas[prng.below(this.#replicas.length)]?.answering;
     const whom = this.#replicas[prng.below(this.#replicas.length)] as SimulatedReplica;
     const present = prng.chance(0.5);
-    // Remove one member at a time, so that the others can agree on which is gone.
+    // Remove one member at a time, so that the remaining replicas can agree on which member is gone.
     if (at === undefined || (!present && this.#removed.size > 0 && !this.#removed.has(whom))) return;
     this.#simulation.note(whom.name, present ? 'put-view' : 'delete-view');
     at.changeView(whom.address, present, () => {});

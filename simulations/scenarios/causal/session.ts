@@ -20,7 +20,7 @@ export interface CausalClientSessionOptions {
   readonly onAcknowledged: (write: AcknowledgedWrite) => void;
   /** Called when a healthy replica violates availability. */
   readonly onBreach: (what: string) => void;
-  /** Called with each token a client gets, and the one it had. */
+  /** Called with a client's previous causal token and each new token that it receives. */
   readonly onToken: (before: string, after: string) => void;
   readonly nextValue: () => string;
 }
@@ -160,7 +160,8 @@ export class CausalClientSession {
     const { key } = operation;
     if (result.kind === 'found') session.get(key, JSON.parse(result.value) as string);
     else if (result.kind === 'absent') {
-      // A delete that found nothing may still have written a tombstone, if another write overtook it.
+      // A delete that found no value may still have written a tombstone, if a concurrent write got ahead of
+      // it.
       if (operation.kind === 'delete') this.#record(operation, 'unknown');
       session.absent(key);
     } else {

@@ -1,4 +1,7 @@
-/** Nested sagas whose children refuse, pass pivots and are cancelled, while their coordinators fail. */
+/**
+ * Nested sagas whose child sagas refuse, pass their pivot step (the point of no return) and are cancelled,
+ * while their coordinators fail.
+ */
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import type { AnyTables, Transaction } from 'holdfast/database';
@@ -10,11 +13,14 @@ import type { TransactionsLibrary } from '../transactions/services.ts';
 
 interface Order {
   readonly name: string;
-  /** The effect that is refused until `refusesUntilMs`, after which a saga past its pivot can commit. */
+  /**
+   * The step that is refused until `refusesUntilMs`. After that time, a saga that has passed its pivot step
+   * can commit.
+   */
   readonly refused: string;
   readonly refusesUntilMs: number;
   readonly hasPivots: boolean;
-  /** Which descendant this is, such as `1.2`. */
+  /** The position of this child saga in the tree of sagas, such as `1.2`. */
   readonly path: string;
 }
 

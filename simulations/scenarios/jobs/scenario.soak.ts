@@ -41,7 +41,7 @@ it('a job effect that lasts an hour keeps its lease and runs once', async () => 
       client(Work)
         .start()
         .then(() => sleep(3_000_000)),
-    // A workload may not last a whole hour.
+    // A simulation's workload must last less than an hour, so the rest of the wait happens here.
     invariant: ({ sleep }) => sleep(610_000),
   });
   expect(seen).toEqual([1, 'done']);

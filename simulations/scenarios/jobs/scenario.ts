@@ -97,7 +97,7 @@ async function invariant({ database, result }: Simulated & { readonly result: nu
     ensure(wanted.length > 0 || !result.includes(n), `Order ${n} was lost.`);
     ensure(counted.length <= wanted.length, `Exactly once: job ${n} took effect ${counted.length} times.`);
     const dueMs = Math.min(...wanted.map(({ at }) => at));
-    // The clocks of two instances may be 18 s apart, and one may go back after the claim.
+    // The clocks of two instances may be 18 s apart, and a clock may jump back after the job is claimed.
     ensure(
       counted.every(({ at }) => at >= dueMs - 18_000),
       `Not early: job ${n} ran before its time.`,

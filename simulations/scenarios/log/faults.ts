@@ -2,8 +2,8 @@ import { calm, type FaultProfile, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
 
 /**
- * Half of the runs get a random half of all faults. The others repeat one fault: power cuts of all replicas,
- * partitions, or long process pauses.
+ * Half of the runs get a random half of all fault kinds. The other runs repeat one fault: power cuts of all
+ * replicas, partitions, or long process pauses.
  */
 export function randomReplicatedLogFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { downHostsMax: prng.chance(0.3) ? 9 : 1 });
@@ -32,7 +32,7 @@ export function randomReplicatedLogFaults(prng: Prng): FaultProfile {
       partitionMsMax: 2_000,
       asymmetricChance: 0.4,
     };
-    // A slow disk operation may be out of date when it completes.
+    // With slow disks, the replica's state may have changed by the time that a disk operation completes.
     const slow = prng.chance(0.5) ? { latencyMsMax: 100 + prng.below(500) } : {};
     return { network, disk: { ...disk, ...slow }, clock, schedule: { ...schedule, ...whole, ...often } };
   }

@@ -19,7 +19,7 @@ const listModel: Model<number, ListInput, number> = {
   describeState: (length) => `there are ${length}`,
 };
 
-/** Records the clients' operations, and checks that one list explains all their results. */
+/** Records the clients' operations, and checks that their results are linearizable against a single list. */
 export class ListHistory {
   readonly #operations: TimedOperation<ListInput, number>[] = [];
   readonly #added = new Map<string, number>();

@@ -8,7 +8,7 @@ export const raftCheckFailureTexts = {
   'leader completeness': 'Leader completeness',
   'exactly once': 'was added twice',
   linearizability: 'Not linearizable',
-  /** Any check may find it, because a lost entry shows in several ways. */
+  /** Any check may find the bug, because a lost log entry has several symptoms. */
   any: '',
 } as const;
 

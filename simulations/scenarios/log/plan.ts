@@ -9,11 +9,11 @@ export interface RaftScenarioParameters {
   readonly thinkMs: number;
   /** Share of the requests that only read. */
   readonly readChance: number;
-  /** How often a client stays with a replica that has failed it. */
+  /** The probability that a client stays with a replica after a failed request. */
   readonly stayChance: number;
   /** Small buffers fill up occasionally, so that lagging followers are sent snapshots. */
   readonly buffers: Partial<LogBuffers>;
-  /** Mean time between changes of the members; 0 for none. */
+  /** Mean time between membership changes; 0 for none. */
   readonly changeEveryMs: number;
   /**
    * Most leaders are killed this soon after their election, before their entries commit, as in figure 8 of

@@ -50,7 +50,7 @@ export class SimulatedRaftReplica {
     return this.#options.machine.up ? this.#log : undefined;
   }
 
-  /** Also undefined while the replica is paused, since it responds to no request then. */
+  /** Like `log`, but also undefined while the replica is paused, since it responds to no request then. */
   get answering(): ReplicatedLog | undefined {
     return this.#options.machine.paused ? undefined : this.log;
   }
@@ -72,7 +72,8 @@ export class SimulatedRaftReplica {
         machine: this.#list,
         segmentBytes: 32 * 1024,
         buffers,
-        // Disks are lost and restored here, so recovery must wait for every peer that may remember a promise.
+        // This scenario wipes disks and restores old copies, so a recovering replica must wait for every peer
+        // that may remember its earlier votes and acknowledgements.
         recallPatienceMs: Number.POSITIVE_INFINITY,
         fatal: (message) => {
           simulation.note(name, 'fatal', message);

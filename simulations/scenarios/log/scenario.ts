@@ -10,7 +10,7 @@ import { loadOpenReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
 import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
 import { raftReplicaPort, SimulatedRaftReplica } from './replica.ts';
 
-/** Logs are compared at this interval of events, because comparing them is slow. */
+/** Logs are compared only once per this many simulation events, because comparing them is slow. */
 const lookEvery = 200;
 
 /**

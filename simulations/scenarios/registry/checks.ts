@@ -8,7 +8,10 @@ import type { WatchStreamObserver } from './transport.ts';
 
 export const registeredServiceName = 'a';
 
-/** Three keep-alives of a registry whose clock runs fast. */
+/**
+ * The minimum age of a stream before its watcher may drop a live instance: three keep-alive intervals of a
+ * registry whose clock runs fast.
+ */
 const confirmMsMin = 5_500;
 
 /** Checks the invariants at every step. `problem` is the first violation. */
@@ -87,8 +90,9 @@ export class RegistryInvariantChecks {
   }
 
   /**
-   * Whether the instance must not be dropped. If its clock was set back before it started, a late message of
-   * an earlier incarnation may supersede it for one lease, so only convergence is required of it.
+   * Whether watchers must keep listing the instance. If its clock was set back before it started, a late
+   * message from an earlier incarnation may supersede it for one lease period. Such an instance only has to
+   * be listed eventually.
    */
   mustStay({ id, incarnation }: Instance): boolean {
     if (incarnation !== this.#latest.get(id)) return false;

@@ -68,7 +68,7 @@ class RegistrySubject implements Subject {
   readonly #bug: RegistryBug | undefined;
   readonly #checks: RegistryInvariantChecks;
   readonly #registries: readonly string[];
-  /** By host, the list or view of its current incarnation. */
+  /** The registry store or the watcher's view of each host's current incarnation, by host. */
   readonly #stores = new Map<string, RegistryStore>();
   readonly #shown = new Map<string, Parameters<typeof sameInstances>[0]>();
   /** The function that drains each host's instance gracefully, by host. */

@@ -47,7 +47,7 @@ function answerOf(outcome: PutOutcome): RegistrationResponse {
   return { result: 'fenced', why: outcome.result };
 }
 
-/** One watcher: it sends `<service> <position>\n`, and gets server-sent events from then on. */
+/** Serves one watcher, which sends `<service> <position>\n` and then receives server-sent events. */
 function stream(
   connection: Connection,
   store: RegistryStore,

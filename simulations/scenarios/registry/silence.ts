@@ -1,15 +1,18 @@
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 
-/** A registry may drop an instance without any other reason after this long without hearing from it. */
+/** A registry may expire an instance after this long without a heartbeat. */
 const quietMs = 5_400;
 
-/** A drop that was justified this long ago may still be in flight to a watcher. */
+/** An instance's removal may still be in flight to a watcher this long after the removal was justified. */
 const reasonLastsMs = 60_000;
 
-/** A registry that was paused for longer adds the time to every lease. */
+/** A registry that was paused for longer than this extends every lease by the length of the pause. */
 const pauseMsMin = 1_250;
 
-/** The ground truth of when one registry heard from each instance. Only time in which it ran counts. */
+/**
+ * The ground truth of when one registry received each instance's heartbeats. Only time in which the registry
+ * was running counts.
+ */
 export class HeartbeatTracker {
   readonly #simulation: Simulation;
   readonly #host: SimulatedHost;
@@ -17,10 +20,11 @@ export class HeartbeatTracker {
   #pausedMs = 0;
   #pausedSinceMs: number | undefined;
   /**
-   * By incarnation: when it was last heard, in time that this registry ran, and its last sequence number.
+   * For each incarnation: the time of its last heartbeat, counting only time in which this registry ran, and
+   * its last sequence number.
    */
   #heard = new Map<string, { readonly atMs: number; readonly sequence: number }>();
-  /** By incarnation: when there last was a reason to drop it. */
+  /** For each incarnation: the last time at which the registry was entitled to remove it. */
   readonly #reasons = new Map<string, number>();
 
   constructor(simulation: Simulation, host: SimulatedHost) {
@@ -37,7 +41,7 @@ export class HeartbeatTracker {
     this.#heard = new Map();
   }
 
-  /** To be called after every event. */
+  /** Updates the tracker. Call it after every simulation event. */
   look(): void {
     const { paused } = this.#host;
     if (paused === (this.#pausedSinceMs !== undefined)) return;

@@ -11,7 +11,7 @@ it('keeps no finished run in memory, although a process was logging when it ende
     const log = createLogger({ level: 'info', format: 'json' });
     loggers.push(new WeakRef(log));
     setInterval(() => log.info('tick'), 5);
-    // Lines are gathered only after a number of writes.
+    // The logger starts buffering lines only after a number of writes.
     for (let n = 0; n < 100; n++) {
       log.info('started');
       await new Promise((resolve) => setTimeout(resolve, 1));

@@ -34,7 +34,8 @@ export class SimulatedCatalogClient implements CatalogClient {
   /** `done` is called once, with undefined if no response arrives in time. */
   ask(question: CatalogRequest, done: (answer: CatalogResponse | undefined) => void): void {
     const { clock, random } = this.#host;
-    // Responses to an earlier incarnation may still be in flight.
+    // The call id is random, because responses to an earlier incarnation of this process may still be in
+    // flight.
     const call = random.u32();
     const send = (): void =>
       this.#simulation.send(this.#name, catalogName, { call, question } satisfies RequestDatagram);

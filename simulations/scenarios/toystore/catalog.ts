@@ -33,7 +33,7 @@ export interface ResponseDatagram {
   readonly answer: CatalogResponse;
 }
 
-/** The catalog on its machine: the service without HTTP. */
+/** The catalog service on a simulated host, without its HTTP layer. */
 export class SimulatedCatalog {
   readonly machine: SimulatedHost;
   readonly #simulation: Simulation;

@@ -5,7 +5,7 @@ import type { Purchase, ShopHistory } from './history.ts';
 import type { OrderOutcome } from './order-line.ts';
 import type { ToystoreScenarioParameters } from './plan.ts';
 
-/** A customer's timeout, which is longer than a front end's. */
+/** A customer's timeout, which is longer than the front-end service's timeout. */
 const patienceMs = 12_000;
 
 export interface SimulatedCustomerOptions {

@@ -2,8 +2,8 @@ import { calm, type FaultProfile, faultKinds, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
 
 /**
- * Disks are not corrupted, wiped or restored here, because the catalog's is the only record of sales and the
- * store's guarantees depend on it. `ToystoreFaults` injects those faults into the order replicas.
+ * Disks are not corrupted, wiped or restored here, because the catalog's disk is the only record of sales and
+ * the toy store's guarantees depend on it. `ToystoreFaults` injects those faults into the order replicas.
  */
 const kinds = faultKinds.filter((kind) => !['corruption', 'wipe', 'restore'].includes(kind));
 

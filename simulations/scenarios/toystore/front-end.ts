@@ -21,7 +21,7 @@ interface Present {
   readonly waiting: Set<() => void>;
 }
 
-/** A front end on its machine: the service without HTTP. */
+/** A front-end service on a simulated host, without its HTTP layer. */
 export class SimulatedFrontEnd {
   readonly machine: SimulatedHost;
   readonly #simulation: Simulation;

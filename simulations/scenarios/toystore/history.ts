@@ -7,7 +7,7 @@ import type { OrderOutcome } from './order-line.ts';
 import { StockReadChecker } from './stock-seen.ts';
 
 export interface Purchase {
-  /** Its Idempotency-Key. */
+  /** The purchase's Idempotency-Key. */
   readonly key: string;
   readonly name: string;
   readonly quantity: number;
@@ -36,7 +36,7 @@ export class ShopHistory {
     this.#simulation = simulation;
   }
 
-  /** The first violation that no later event can explain. */
+  /** The first violation found so far, counting only those that are certain whatever happens later. */
   get problem(): string | undefined {
     return this.#problem ?? this.stock.problem;
   }
@@ -63,7 +63,7 @@ export class ShopHistory {
         return;
       }
       const answer = output === undefined ? undefined : { output, returnMs: this.#simulation.nowMs };
-      // The number may have been assigned to an earlier call whose response was lost.
+      // The order number may have been assigned to an earlier call whose response was lost.
       const fromMs = typeof output === 'number' ? sinceMs : callMs;
       this.#appends.push({ client, callMs: fromMs, input: textOf(purchase), answer });
       if (typeof output !== 'number') return;

@@ -21,7 +21,8 @@ export function loadMutatedToystore(mutant: ToystoreMutant): ToystoreImplementat
   const load = <Part>(entry: string): Part =>
     loadMutant({ within: 'systems', folder: `toystore/${service}`, entry }, mutant) as Part;
 
-  // Each export is taken by name, so that a renamed one fails the run and is not replaced by the original.
+  // Each export is taken from the mutated copy by name, so that a renamed export fails the run instead of
+  // silently falling back to the original code.
   if (service === 'catalog') {
     const { openCatalog } = load<Pick<ToystoreImplementation, 'openCatalog'>>('open.ts');
     return { ...realToystoreImplementation, openCatalog };

@@ -102,7 +102,10 @@ export class SimulatedOrderClient {
     waiting.done(outcome);
   }
 
-  /** Only a leader can serve a linearizable read, whether or not the order exists. */
+  /**
+   * Checks leadership by reading an order. Only a leader can serve that linearizable read, whether or not the
+   * order exists.
+   */
   #check(replica: string): void {
     const end = (result: CheckResult): void => {
       timer.cancel();

@@ -11,7 +11,10 @@ export interface ToystoreScenarioParameters {
   readonly thinkMs: number;
   /** The share of requests that are purchases. The others are lookups. */
   readonly buyChance: number;
-  /** The probability that a customer has a shorter timeout than the front end, and its minimum. */
+  /**
+   * The probability that a customer has a shorter timeout than the front end, and the minimum of that
+   * timeout.
+   */
   readonly hurryChance: number;
   readonly patienceMsMin: number;
   readonly toys: readonly Product[];

@@ -30,7 +30,7 @@ export interface OrderReply {
   readonly leader: string | undefined;
 }
 
-/** The order service's own code, or a copy with a mistake in it. */
+/** The order service's real code, or a copy with a planted bug. */
 export interface OrderImplementation {
   readonly OrderBook: typeof OrderBook;
   readonly OrderReplica: typeof OrderReplica;
@@ -48,7 +48,10 @@ export function memberById(id: number): Member {
   return { id, address: `${replicaName(id)}:${peerPort}` };
 }
 
-/** One order replica on its machine, across all its incarnations: the service without HTTP. */
+/**
+ * One replica of the order service on a simulated host, across all its incarnations and without its HTTP
+ * layer.
+ */
 export class SimulatedReplica {
   readonly id: number;
   readonly machine: SimulatedHost;
@@ -57,7 +60,7 @@ export class SimulatedReplica {
   readonly #code: OrderImplementation;
   #log: ReplicatedLog | undefined;
   #book: OrderBook;
-  /** The first violation by its purchase coordinator. */
+  /** The first invariant violation by this replica's purchase coordinator. */
   problem: string | undefined;
 
   constructor(
@@ -101,7 +104,8 @@ export class SimulatedReplica {
         machine: book,
         segmentBytes: 32 * 1024,
         buffers: this.#plan.buffers,
-        // Disks are lost and restored here, so recovery must wait for every peer that may remember a promise.
+        // This scenario wipes disks and restores old copies, so a recovering replica must wait for every peer
+        // that may remember its earlier votes and acknowledgements.
         recallPatienceMs: Number.POSITIVE_INFINITY,
         onStatus: (status) => replica?.onStatus(status),
         fatal: (message) => {

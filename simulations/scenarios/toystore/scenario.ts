@@ -13,14 +13,15 @@ import { randomToystoreParameters } from './plan.ts';
 import { SimulatedReplica } from './replica.ts';
 import { ToystoreFaults } from './troubles.ts';
 
-/** Convergence is checked at this interval of events, because the check is slow. */
+/** Convergence is checked only once per this many simulation events, because the check is slow. */
 const lookEvery = 200;
 
 /**
- * The whole toy store: front ends with their caches, the catalog, the order replicas over their replicated
- * log, and customers; only HTTP is not what it is in production. Under any fault, a customer who received a
- * number has exactly that order, one who received a failure has none, and no read misses an acknowledged
- * write. In the end all replicas have the same books, and the stock that was taken is what was ordered.
+ * Simulates the whole toy store: front ends with their caches, the catalog, the order replicas with their
+ * replicated log, and customers. Only HTTP differs from production. Under any fault, a customer who received
+ * an order number has exactly that order, a customer who received a failure has no order, and no read misses
+ * an acknowledged write. In the end all replicas have the same orders, and the stock taken equals the stock
+ * ordered.
  */
 export function toystoreScenario(mutant?: ToystoreMutant): Scenario {
   let loaded = mutant === undefined ? realToystoreImplementation : undefined;

@@ -11,7 +11,7 @@ export class ToystoreFaults {
   readonly #simulation: Simulation;
   readonly #replicas: readonly SimulatedReplica[];
   #isOver = false;
-  /** A host whose pause outlasts the load. */
+  /** A host that stays paused after the customers' load has ended. */
   #paused: SimulatedHost | undefined;
 
   constructor(simulation: Simulation, replicas: readonly SimulatedReplica[], catalog: SimulatedHost) {
@@ -45,8 +45,8 @@ export class ToystoreFaults {
   }
 
   /**
-   * Repeatedly wipes, restores or corrupts one replica's disk. It most often picks the highest id, which
-   * becomes the preferred leader once it has caught up.
+   * Repeatedly wipes, restores or corrupts one replica's disk. It most often picks the replica with the
+   * highest id, which becomes the preferred leader once it has caught up.
    */
   #damageDisks(): void {
     const { prng } = this.#simulation;

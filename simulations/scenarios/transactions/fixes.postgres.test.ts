@@ -118,7 +118,8 @@ const fixes = [
           },
         }),
       ),
-      // An instance that lost the step runs its transaction once more, so a third one takes over next.
+      // An instance that lost the step's lease is busy running its transaction once more, so the next
+      // takeover needs a third instance.
       instances: 3,
       faults: [],
       settleMs: 10_000,

@@ -4,7 +4,7 @@ import type { TransactionsLibrary } from './services.ts';
 export interface TransactionsMutant extends SourceMutant {
   /** The pattern that the failure must match. */
   readonly foundBy: RegExp;
-  /** Where the search begins, if an earlier seed shows another symptom of the bug. */
+  /** The first seed to try. It is set if an earlier seed fails with a different symptom of the bug. */
   readonly firstSeed?: number;
 }
 
@@ -39,7 +39,8 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
     file: 'coordinator/run.ts',
     from: 'if (draft.epoch !== epoch) throw new FencedError();',
     to: '',
-    // Ignore the core's assertions, which would otherwise find this bug before the scenario's checks.
+    // Disable the state machine's assertions, which would otherwise find this bug before the scenario's
+    // checks.
     besides: [
       {
         file: 'coordinator/scheduler.ts',
@@ -48,7 +49,7 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
       },
     ],
     foundBy: /All or nothing|Each effect once/,
-    // At seed 45 the stale write loses a signal.
+    // Seed 45 fails with a different symptom: the stale write loses a saga's signal.
     firstSeed: 46,
   },
   {

@@ -22,7 +22,7 @@ interface Given {
   readonly transactionId: string;
 }
 
-/** Writes before it refuses, so that a refusal must roll back. */
+/** The action writes before it refuses, which tests that a refusal rolls back. */
 const effect = (what: string) => async (given: Given) => {
   await given.tx.insertInto('effects').values({ transaction_id: given.transactionId, what }).execute();
   if (given.input.refuser === what) throw new HoldfastError('failed_precondition', `${what} refuses.`);
@@ -45,7 +45,8 @@ function participant({ openParticipant }: TransactionsLibrary, name: string): Se
             await effect(`commit ${name}`)(given);
             await given.tx.deleteFrom('items').where('n', '=', given.input.n).execute();
           },
-          // One participant releases its locks with the commit, and the other after it.
+          // One participant releases its locks in the commit's transaction, and the other participant
+          // releases them afterwards.
           ...(name === 'b' && { after() {} }),
         },
         [name]: { run: effect(name), compensate: effect(`undo ${name}`) },

@@ -22,9 +22,15 @@ export interface FileLimits {
  * const get = { http: 'GET /notes/:id', input: NoteId, output: Note } satisfies Operation;
  */
 export interface Operation {
-  /** The public route. Without one the operation is `POST /rpc/<name>` behind the cluster key. */
+  /**
+   * The public route. Without one, the operation is served at `POST /rpc/<name>` and requires the cluster
+   * key.
+   */
   readonly http?: `${Method} /${string}` | undefined;
-  /** Under service identity, the services that may call an operation without `http`. By default all may. */
+  /**
+   * The services that may call an operation without `http`. By default all may. It applies when services
+   * authenticate each other with mTLS certificates (service identity).
+   */
   readonly callers?: readonly string[] | undefined;
   /** Whether the handler gets a verified `user`. The default is `none`. */
   readonly auth?: 'none' | 'optional' | 'required' | undefined;
@@ -46,13 +52,16 @@ export interface Operation {
   readonly responseHeaders?: Schema | undefined;
   /** In place of `output`, the schema of each item. The handler is an async generator. */
   readonly stream?: Schema | undefined;
-  /** The position of a stream's item. A client that reconnects gives it to the handler as `after`. */
+  /**
+   * Returns the position of an item in the stream. When a client reconnects, the handler gets the last item's
+   * position as `after`.
+   */
   readonly cursor?: ((item: never) => string | number) | undefined;
   /** The request's body is a file, and the input is in the URL. */
   readonly upload?: FileLimits | undefined;
   /**
-   * The input may also come from an HTML form or `FormData`, with files in its fields. `bytesMax` bounds the
-   * whole body, in place of the service's limit. Pages of other origins are refused.
+   * The input may also come from an HTML form or `FormData`, with files in its fields. `bytesMax` limits the
+   * whole body, in place of the service's limit. Cross-origin browser requests are refused.
    */
   readonly form?: boolean | { readonly bytesMax: number } | undefined;
   /**
@@ -60,7 +69,7 @@ export interface Operation {
    * `Blob`.
    */
   readonly download?: FileLimits | undefined;
-  /** Gives the handler a `signal` that is aborted when the client leaves. */
+  /** Gives the handler a `signal` that is aborted when the client disconnects. */
   readonly abortable?: boolean | undefined;
   /** Gives the handler the body's bytes as `request.rawBody`, to check a signature. */
   readonly rawBody?: boolean | undefined;
@@ -77,8 +86,8 @@ export interface Operation {
    */
   readonly idempotencyMatch?: 'request' | 'key' | undefined;
   /**
-   * Declares that the handler is safe to repeat, even while it is still running. By default GET is, and PUT
-   * and DELETE are repeated only after a lost connection or a failure response.
+   * Declares that the handler is safe to repeat, even while it is still running. By default this holds for
+   * GET, while PUT and DELETE are retried only after a lost connection or a failure response.
    */
   readonly idempotent?: boolean | undefined;
   /** How long clients and the gateway wait for the response. They send no second request meanwhile. */
@@ -99,7 +108,10 @@ export type CredentialLocation =
   | { readonly cookie: string };
 
 export interface ApiOptions {
-  /** The path below which the gateway serves the public operations. The service does not see it. */
+  /**
+   * The path prefix under which the gateway serves the public operations. The gateway strips it before
+   * forwarding a request.
+   */
   readonly prefix?: string | undefined;
   /** Declares that the service authenticates requests itself, so the gateway demands no token. */
   readonly credentials?: CredentialLocation | readonly CredentialLocation[] | undefined;

@@ -56,8 +56,8 @@ export const defineApi: typeof bindApi = (name, operations, options = {}) => {
 };
 
 /**
- * Looks for fields that JSON cannot carry. A required one in a result throws, because every call would fail
- * after its handler had run. Any other only causes a warning.
+ * Looks for fields that JSON cannot represent. It throws for a required field in a result, because every call
+ * would fail after its handler had run. Any other such field only causes a warning.
  */
 function checkJsonTypes(subject: string, operation: Operation): void {
   const { input, output, stream, errors = {} } = operation;

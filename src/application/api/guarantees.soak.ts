@@ -10,7 +10,7 @@ import { startServices } from './testing/index.ts';
 const seeds = process.env.SEED === undefined ? [1, 2, Date.now() % 1_000_000] : [Number(process.env.SEED)];
 const whole = { order: 'a,b,hold,ship', quick: 'a,hold', both: 'commit a,commit b,prepare a,prepare b' };
 
-/** Starts transaction `n`, and notes what its client is told. */
+/** Starts transaction `n`, and records the outcome that its client receives. */
 async function act(world, n) {
   const pick = (what, choices) => choices[(hash32(`${world.seed} ${n} ${what}`) >>> 8) % choices.length];
   const name = pick('name', ['order', 'order', 'quick', 'both']);
@@ -39,7 +39,7 @@ async function act(world, n) {
   else if (name === 'order') await client().signal(id, 'reply', 'go');
 }
 
-/** Recovery may cancel a statement that waits for it. */
+/** PostgreSQL's recovery may cancel a statement that is waiting for the promotion to finish. */
 const promote = (server) =>
   expect
     .poll(
@@ -60,7 +60,7 @@ async function disrupt(world, cluster, startShop) {
   await second.stop();
   await sleep(2_000);
   await first.stop();
-  // Requests to participants must end before the promotion: see the limits in the guide.
+  // Requests to participants must end before the standby is promoted: see the limits in the guide.
   await sleep(2_500);
   await second.start();
   await promote(second);

@@ -119,7 +119,10 @@ export interface Implementation<
   >;
   /** The sagas and two-phase commits that the service coordinates. Handlers get them as `sagas`. */
   readonly sagas?: Sagas | undefined;
-  /** The service's part in the sagas and two-phase commits of others, as for `openParticipant`. */
+  /**
+   * The actions that this service runs as a participant in other services' sagas and two-phase commits, as
+   * for `openParticipant`.
+   */
   actions?(
     context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
     // biome-ignore lint/suspicious/noExplicitAny: each action has an input of its own
@@ -129,9 +132,9 @@ export interface Implementation<
   /** How long the result for an idempotency key is kept. The default is 7 days. */
   readonly idempotencyRetentionMs?: number | undefined;
   /**
-   * Whether other services may call over a link, which is faster than HTTP but bypasses Fastify's hooks. The
-   * default is true, unless the service has `http`, which may add such hooks. A gateway uses the link only if
-   * the service has no `http`.
+   * Whether other services may call over a link, a persistent binary connection that is faster than HTTP but
+   * bypasses Fastify's hooks. The default is true, unless the service has `http`, which may add such hooks. A
+   * gateway uses the link only if the service has no `http`.
    */
   readonly link?: boolean | undefined;
   /** Adds routes that are not in the contract. */
@@ -217,8 +220,9 @@ export function implement<
 }
 
 /**
- * Refuses a typed call whose path parameters lead it to another route than its operation's. The client cannot
- * check this for routes that its contract lacks: newer ones, and those added with `http`.
+ * Refuses a typed call whose path parameters make it match a route other than its operation's. The client
+ * cannot check this for routes that its contract lacks: those of a newer release, and those added with
+ * `http`.
  */
 function refuseOtherRoutes(app: FastifyInstance, { name, bindings }: Api): void {
   const paths = new Map(

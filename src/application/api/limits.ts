@@ -15,7 +15,10 @@ export const limits = {
   callTimeoutMs: 5_000,
   /** The longest timeout that the gateway accepts for a route. */
   timeoutMsMax: 3_600_000,
-  /** How long a closing service waits for the `finally` of its streams: half of `closeTimeoutMs`. */
+  /**
+   * How long a closing service waits for the `finally` blocks of its stream handlers. It is half of
+   * `closeTimeoutMs`.
+   */
   streamEndMs: 1_000,
   /** The most fields and files in one form. */
   formPartsMax: 1_000,
@@ -31,7 +34,7 @@ export const limits = {
   rerunSpreadMsMax: 500,
 } as const;
 
-/** Bounds of streams. They are a separate object so that a browser bundle can leave out the others. */
+/** Limits of streams. They are a separate object so that a browser bundle can leave out the other limits. */
 export const streamLimits = {
   /**
    * A failure within this time is reported as an HTTP status. After it the response begins, so that the
@@ -51,5 +54,5 @@ export const streamLimits = {
   backoffMs: 100,
 } as const;
 
-/** A browser repeats a request that got no response, after pauses that grow by `backoffMs`. */
+/** The browser client retries a request that got no response, after pauses that grow by `backoffMs`. */
 export const browserLimits = { attemptsMax: 3, backoffMs: 200 } as const;

@@ -8,8 +8,8 @@ import {
 } from './openapi/json-schema.ts';
 
 /**
- * A typed client adds this query parameter where the text of a URL could be read as another value, such as
- * `null` for a field that also takes strings. It holds all fields of the URL as JSON.
+ * A typed client adds this query parameter when a value's text in the URL is ambiguous, such as `null` for a
+ * field that also accepts strings. It holds all fields of the URL as JSON.
  */
 export const jsonInputParameter = '_json';
 

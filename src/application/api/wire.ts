@@ -16,7 +16,10 @@ export interface ErrorEnvelope {
   };
 }
 
-/** What `errorBody` formats: any error of the service, with the details of invalid input or a failure. */
+/**
+ * The argument of `errorBody`: any error of the service, with the details of invalid input or of a declared
+ * failure.
+ */
 export type ApiErrorResponse = ErrorResponse &
   Pick<ErrorEnvelope['error'], 'fields' | 'reason' | 'data'> & {
     /** The name of the operation. It is set whenever `fields` or `reason` is. */
@@ -55,7 +58,10 @@ export interface OperationSummary {
   readonly isRetryable: boolean;
   readonly errors: readonly string[];
   readonly summary: string | undefined;
-  /** What the console needs to send a request. A stream, a file or an older instance has none. */
+  /**
+   * What the console needs to send a request. It is absent for stream and file operations, and from instances
+   * of older releases.
+   */
   readonly request?: Pick<Binding, 'params' | 'hasBody'> & {
     /** Empty if the schema cannot be described; undefined without an input. */
     readonly input: JsonSchema | undefined;

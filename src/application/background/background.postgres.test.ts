@@ -57,7 +57,7 @@ it('keeps its leases and finishes its work at a stop, and hands the next step ba
   const { app, finish, ask } = await beginWork();
 
   const stopped = app.stop();
-  // The work outlasts the two seconds in which a service closes its parts.
+  // The background work lasts longer than the service's two-second close timeout.
   await Promise.all([setTimeout(2_500), expectRenewals(ask)]);
   finish();
   await stopped;

@@ -2,7 +2,7 @@ import type { Clock } from '../../foundation/host/index.ts';
 
 const batchLengthMax = 128;
 
-/** A write that takes longer shows that the database or the process is busy. */
+/** A write that takes longer than this indicates that the database or the process is busy. */
 const quickWriteMs = 2;
 const gatherMsMax = 15;
 /** A batch with this many rows is written at once, without waiting for more. */

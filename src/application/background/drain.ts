@@ -6,9 +6,12 @@ const finishMs = 5_000;
 
 /** Background work that holds leases. */
 export interface Drainable {
-  /** Takes no further work, and resolves when the work in flight has ended. The leases stay renewed. */
+  /**
+   * Stops accepting work, and resolves when the work in flight has ended. The leases are still renewed
+   * meanwhile.
+   */
   finish(): Promise<unknown>;
-  /** Gives the leases up. */
+  /** Releases the leases. */
   release(hasFinished: boolean): Promise<void>;
 }
 

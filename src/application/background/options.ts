@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-/** Throws the error for a mistake in the definition of a job, a consumer or a step. */
+/** Throws the error for an invalid definition of a job, an event consumer or a saga step. */
 export function throwInvalidDefinition(text: string): never {
   throw new HoldfastError('invalid_argument', text);
 }
@@ -40,7 +40,7 @@ export function checkHandlerOptions(
 
 /**
  * Whether several calls of a `handle` may run in one transaction. On PostgreSQL a setting, a role or a lock
- * would pass from one call to the next, so the handler has to ask for it. SQLite has none of those.
+ * would carry over from one call to the next, so the handler must opt in. SQLite has no such state.
  */
 export function sharesTransaction({ shareTransaction }: HandlerOptions, isSqlite: boolean): boolean {
   return shareTransaction ?? isSqlite;

@@ -1,7 +1,10 @@
 import type { Timer } from '../../foundation/host/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 
-/** Runs `work` when `within` asks for it, and from then on at an interval. Runs never overlap. */
+/**
+ * Runs `work` after the delay that the `within` method requests, and from then on at an interval. Runs never
+ * overlap.
+ */
 export class BackgroundPoller {
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
   readonly #intervalMs: number;

@@ -25,7 +25,10 @@ async function start(role: string, env: Readonly<Record<string, string>>): Promi
   return process.start();
 }
 
-/** Publishes through 16 clients while processes are killed, until both have happened often enough. */
+/**
+ * Publishes through 16 clients while processes are killed, until there have been enough events and enough
+ * kills.
+ */
 async function stress(sources: readonly ServiceProcess[], victims: readonly ServiceProcess[]) {
   const tally = { committed: 0, rolledBack: 0, unknown: 0, kills: 0 };
   const isBusy = (): boolean => tally.committed < eventCount || tally.kills < killsMin;

@@ -3,7 +3,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 
 export interface EventType<Name extends string = string, Payload extends Schema = Schema> {
   readonly name: Name;
-  /** The service that publishes it. */
+  /** The service that publishes the event. */
   readonly source: string;
   readonly payload: Payload;
   readonly key: ((payload: never) => string | number) | undefined;
@@ -48,7 +48,7 @@ export function defineEvent<const Name extends `${string}.${string}`, Payload ex
   return bindEvent(name, payload, key);
 }
 
-/** `defineEvent` without its checks, which a browser leaves to the service. */
+/** `defineEvent` without its validation, for browser bundles. The service still validates. */
 export const bindEvent: typeof defineEvent = (name, payload, key) => ({
   name,
   source: name.slice(0, name.indexOf('.')),

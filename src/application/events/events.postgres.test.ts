@@ -80,7 +80,8 @@ it('does not handle a parked event again that another worker has handled after a
   const replicated = await database.selectFrom('holdfast_event_cursors').selectAll().execute();
   departures[1].resolve();
   await arrivals[2].promise;
-  // The second failure is lost, and the other worker's commit follows the first.
+  // Simulate a failover that loses the record of the second failure. Another worker then commits on top of
+  // the first failure's cursor version.
   await database.transaction().execute(async (tx) => {
     await tx.insertInto('seen').values({ n: 1 }).execute();
     await tx.deleteFrom('holdfast_event_parked').execute();

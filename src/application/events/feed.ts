@@ -18,7 +18,10 @@ export interface FeedCursor {
   /** Identifies the producer's log. It changes when the producer's database is created anew. */
   readonly stream: string;
   readonly position: number;
-  /** Store the mark with the position: it tells the producer where to continue after it has lost events. */
+  /**
+   * Identifies the history of the producer's log up to `position`. Store it with the position: it tells a
+   * producer that has lost events where to continue.
+   */
   readonly mark?: string | undefined;
 }
 
@@ -37,7 +40,7 @@ export interface FeedPage<Types> {
 
 /** Both methods reject with a HoldfastError if the producer cannot be reached. */
 export interface EventFeed<Types = readonly EventType[]> {
-  /** Returns a position that is not before any event committed before this call. */
+  /** Returns a position at or after every event that was committed before this call. */
   head(signal?: AbortSignal): Promise<number>;
   /**
    * Returns the next events without waiting for new ones. The producer retains every event after `committed`.

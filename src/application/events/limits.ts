@@ -2,9 +2,12 @@
 export const limits = {
   payloadLengthMax: 256 * 1024,
   keyLengthMax: 255,
-  /** Events in one statement, one response of the feed, and one transaction of a consumer. */
+  /**
+   * The maximum number of events in one SQL statement, one response to a consumer, and one transaction of a
+   * consumer.
+   */
   batchMax: 500,
-  /** A response of the feed ends after this many bytes of payloads. */
+  /** A response to a consumer's pull ends after this many bytes of payloads. */
   pageLengthMax: 2 * 1024 * 1024,
   /** The maximum number of log positions that one feed request scans for a consumer's events. */
   scanMax: 10_000,
@@ -14,22 +17,28 @@ export const limits = {
   receiptMs: 7 * 24 * 3_600_000,
   trimMs: 60_000,
 
-  /** How long a consumer's request waits for events, and how much longer for the response. */
+  /**
+   * How long a consumer's long poll waits for events, and the extra time that the consumer allows for the
+   * response.
+   */
   waitMs: 1_000,
   responseGraceMs: 2_000,
-  /** The wait of a consumer that has had no event for `idleAfterMs`, which keeps an idle process cheap. */
+  /**
+   * The long-poll duration of a consumer that has had no event for `idleAfterMs`. It is longer, so that an
+   * idle process uses less CPU.
+   */
   idleWaitMs: 3_000,
   /**
-   * A consumer that has caught up pauses for the time that its last page took beyond `quickPageMs`, and at
-   * most `restMsMax`.
+   * A consumer that has caught up pauses so that events accumulate. The pause is the time by which its last
+   * page of events exceeded `quickPageMs`, and at most `restMsMax`.
    */
   quickPageMs: 4,
   restMsMax: 10,
   /** While consumers wait, an instance looks this often for events that other instances have committed. */
   pollMs: 10,
   /**
-   * The polling intervals without and with LISTEN. They apply once `idleAfterMs` has passed without polling
-   * finding an event for which no notification was sent.
+   * The idle polling intervals, without and with PostgreSQL's LISTEN. They apply once polling has gone
+   * `idleAfterMs` without finding an event that no notification had announced.
    */
   idlePollMs: 100,
   listeningPollMs: 1_000,

@@ -11,7 +11,10 @@ import { limits } from './limits.ts';
 
 /** A consumer has either `handle` or `effect`. */
 export interface Consumer<On, Context, Tables = AnyTables> {
-  /** One event type, or several of the same service, which then keep their common order for each key. */
+  /**
+   * One event type, or several types from the same service. Events with the same key stay in order across
+   * those types.
+   */
   readonly on: On;
   /** The name that the consumer had in an earlier release. Its position stays stored under that name. */
   readonly formerName?: string | undefined;
@@ -40,7 +43,10 @@ export interface Consumer<On, Context, Tables = AnyTables> {
 export interface EventOptions<Ons, Context, Tables = AnyTables> {
   /** The events that `tx.publish` accepts. */
   readonly publishes?: readonly EventType[] | undefined;
-  /** How long an event is kept for new consumers. An unread one is kept longer. The default is 7 days. */
+  /**
+   * How long an event is kept for new consumers. An event that a known consumer has not read is kept longer.
+   * The default is 7 days.
+   */
   readonly eventRetentionMs?: number | undefined;
   /** Each consumer's position is stored under its name. To rename one, give it a `formerName`. */
   readonly consumers?: { readonly [Name in keyof Ons]: Consumer<Ons[Name], Context, Tables> } | undefined;
@@ -51,7 +57,7 @@ export type AnyEventOptions = EventOptions<Record<string, EventType | readonly E
 
 /** A consumer with its defaults filled in. */
 export interface ResolvedConsumerConfig {
-  /** The name in the tables, which is the former one if there is one. */
+  /** The name stored in the database: `formerName` if the consumer was renamed. */
   readonly name: string;
   /** The key in `consumers`. */
   readonly currentName: string;

@@ -65,7 +65,8 @@ it('reports lost events in the logs of producer and consumer, in a metric, and t
   await till.logged({ level: 'error', status: 'event log behind' });
   await till.logged({ level: 'error', status: 'consumer ahead of its producer', consumer: 'sum' });
   await poll(till.metrics).toContain('holdfast_events_lost{consumer="sum"} 2');
-  // A reader that stores no mark keeps its position, and later events are numbered after it.
+  // A reader that stores only its position, without the cursor's `mark`, keeps that position. Later events
+  // are numbered after it.
   const old = await read({ stream: cursor.stream, position: cursor.position });
   await till.sell(3);
   await feed.head();

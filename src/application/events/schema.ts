@@ -30,7 +30,7 @@ export interface EventTableSchema {
     stream: string;
     head: number;
     trimmed: number;
-    /** The newest position that has a stamp, and that stamp; 0 if there is none. */
+    /** The newest position whose event has a `stamp` timestamp, and that timestamp; 0 if there is none. */
     stamped: Generated<number>;
     stamp: Generated<number>;
   };
@@ -55,11 +55,14 @@ export interface EventTableSchema {
     event: string;
     state: 'retrying' | 'dead' | 'waiting';
     attempts: number;
-    /** Set only while it is retrying. */
+    /** When the next retry is due. Set only in the state `retrying`. */
     due: number | null;
     error: string;
   };
-  /** The ids of one batch that a partition has taken, with spaces between, and when they were published. */
+  /**
+   * The space-separated event ids of one batch that a partition has received, and the range of their
+   * publication times.
+   */
   holdfast_event_receipts: EventPartition & { oldest: number; newest: number; ids: string };
   holdfast_event_members: { service: string; consumer: string; member: string; expires: number };
 }

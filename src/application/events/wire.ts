@@ -6,8 +6,9 @@ export { eventsPath };
 export const eventFeedPath = `${eventsPath}/v1/feed`;
 
 /**
- * `<position>:<stamp>`, which identifies the history of a log up to that position. A restore or a failover
- * can give the position to another event, but that has a later stamp. It is empty for a log without stamps.
+ * `<position>:<stamp>`, which identifies the history of a log up to that position. The stamp is the time at
+ * which the event got its position. A restore or a failover can give the position to another event, but that
+ * event has a later stamp. The mark is empty for a log without stamps.
  */
 type Mark = string;
 
@@ -20,9 +21,11 @@ export interface EventsRequest {
   /** The name of the log in which `after` is a position. It is empty in the first request. */
   readonly stream: string;
   readonly after: number;
-  /** The mark of the page that `after` came from. */
+  /** The `mark` of the page that `after` came from. It lets the producer detect that it has lost events. */
   readonly mark?: Mark | undefined;
-  /** Everything up to here is committed at the consumer. It is `after` unless the consumer reads ahead. */
+  /**
+   * The position up to which the consumer has committed. It equals `after` unless the consumer reads ahead.
+   */
   readonly committed?: number | undefined;
   readonly waitMs: number;
 }
@@ -39,11 +42,16 @@ export interface EventPage {
    */
   readonly missed: number;
   readonly mark?: Mark | undefined;
-  /** Positions that the consumer has read and the log has lost. The page starts where the loss began. */
+  /**
+   * How many positions the consumer has read that the log has since lost. The page starts at the first lost
+   * position.
+   */
   readonly lost?: number | undefined;
 }
 
-/** An event in a page. Parked events are stored in the same format. */
+/**
+ * An event in a page of the producer's response. Consumers store failed events for retry in the same format.
+ */
 export interface StoredEvent {
   readonly id: string;
   readonly position: number;

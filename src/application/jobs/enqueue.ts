@@ -86,7 +86,7 @@ export class JobEnqueuer implements JobTable {
     return this.#inTransaction(within, (query) => this.#cancel(query, job));
   }
 
-  /** Adds a run of a schedule for each due time. */
+  /** Enqueues one job for each of a schedule's due times. */
   async addRuns(query: RunSql, name: string, dueTimes: readonly number[]): Promise<string[]> {
     const settings = enqueueSettingsOf(name, {}, this.#host.clock.wallMs());
     const suffix = this.#idSuffix();
@@ -124,7 +124,7 @@ export class JobEnqueuer implements JobTable {
     return within === undefined ? this.#store.transaction(work) : work(this.#store.within(within.tx));
   }
 
-  /** Stores all of the jobs or none. Without `query`, it commits them itself. */
+  /** Stores all of the jobs or none. Without `query`, it commits them in its own transaction. */
   async #insert(jobs: readonly NewJob[], query?: RunSql): Promise<void> {
     const store = this.#store;
     const batches = splitIntoInsertBatches(jobs);

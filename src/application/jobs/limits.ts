@@ -11,11 +11,11 @@ export const limits = {
   /** Concurrent `enqueue` calls with up to this many jobs each are committed together. */
   sharedCommitMax: 200,
   /**
-   * With at least this many outcomes, a queue without a shared concurrency limit stores them in parallel with
-   * its next claim.
+   * With at least this many job outcomes to store, a queue without a cluster-wide concurrency limit stores
+   * them in parallel with claiming its next jobs.
    */
   parallelOutcomesMin: 100,
-  /** The most groups that one claim takes jobs from. */
+  /** The maximum number of job groups (tenants) that a worker claims jobs from at once. */
   claimedGroupsMax: 50,
 
   /** The defaults of a handler. 25 attempts take about 13 hours. */
@@ -23,9 +23,9 @@ export const limits = {
   handleTimeoutMs: 30_000,
   effectTimeoutMs: 2 * 3_600_000,
   instanceConcurrency: 100,
-  /** The longest timeout, backoff and window of a rate. */
+  /** The maximum for a timeout, a backoff and a rate limit's window. */
   durationMsMax: 7 * 24 * 3_600_000,
-  /** The window of a rate is counted in this many slots. */
+  /** A rate limit's sliding window is divided into this many buckets. */
   rateSlots: 50,
 
   /** How often an instance polls for jobs that other instances have enqueued. */
@@ -45,26 +45,29 @@ export const limits = {
    */
   idleMs: 10_000,
   /**
-   * After this many lost leases in a row, a job is suspected of crashing its process. An instance runs one
-   * suspect at a time.
+   * After this many lost leases in a row, a job is suspected of crashing its process. An instance runs only
+   * one such job at a time.
    */
   suspectAfter: 2,
   interruptionsMax: 4,
   /** A stopping instance waits this long for the attempts that it has aborted. */
   abortMs: 500,
 
-  /** A shared transaction takes further jobs for this long, which bounds how long it holds locks. */
+  /**
+   * A transaction that several jobs share accepts further jobs for this long, which bounds how long it holds
+   * locks.
+   */
   batchMs: 25,
   /**
-   * On PostgreSQL, an additional shared transaction begins when every open one has been running for this
-   * long.
+   * On PostgreSQL, a worker opens an additional transaction for jobs when all its open transactions have been
+   * running for this long.
    */
   slowBatchMs: 50,
   transactionsMax: 4,
 
   /** A due time of a schedule counts as missed when it is this late. */
   missedAfterMs: 10_000,
-  /** Runs of one schedule that may wait to start. */
+  /** The maximum number of runs of one schedule that may be waiting to start. */
   backlogMax: 100,
 
   /** How often the jobs are counted for the metrics. */

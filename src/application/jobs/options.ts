@@ -35,11 +35,14 @@ interface Work<Given, Context, Tables> {
 
 export interface JobHandler<On, Context, Tables = AnyTables> extends Work<Job<On>, Context, Tables> {
   readonly on: On;
-  /** Attempts at once, in all instances together. There is no limit by default. */
+  /** The maximum number of concurrent attempts across all instances. There is no limit by default. */
   readonly concurrency?: number | undefined;
   /** Like `concurrency`, but for each `group` of the job type. */
   readonly groupConcurrency?: number | undefined;
-  /** Attempts at once in one instance, up to 1,000. The default is `concurrency`, or 100. */
+  /**
+   * The maximum number of concurrent attempts in one instance, up to 1,000. The default is `concurrency`, or
+   * 100.
+   */
   readonly instanceConcurrency?: number | undefined;
   /** At most `count` attempts start in any `perMs`, in all instances together. */
   readonly rate?: { readonly count: number; readonly perMs: number } | undefined;
@@ -53,7 +56,7 @@ export interface ScheduleTiming {
   readonly timeZone?: string | undefined;
   /** The due times are the multiples of this since the Unix epoch. At least 100. */
   readonly everyMs?: number | undefined;
-  /** Which of the runs that were missed during downtime are made up. The default is `latest`. */
+  /** Which of the runs that were missed during downtime are executed afterwards. The default is `latest`. */
   readonly catchUp?: 'latest' | 'all' | 'none' | undefined;
   /** What a run does while an earlier one has not finished. The default is `wait`. */
   readonly overlap?: 'wait' | 'skip' | 'allow' | undefined;
@@ -111,7 +114,10 @@ const workKeys = [
 const jobKeys = [...workKeys, 'on', 'concurrency', 'groupConcurrency', 'instanceConcurrency', 'rate'];
 const scheduleKeys = [...workKeys, 'cron', 'timeZone', 'everyMs', 'catchUp', 'overlap', 'formerName'];
 
-/** @internal Throws `invalid_argument` for a mistake. Cron expressions are checked at the start. */
+/**
+ * @internal Throws `invalid_argument` for invalid options. Cron expressions are checked later, when the
+ * service starts.
+ */
 export function planQueues({ jobs = {}, schedules = {} }: AnyJobOptions): ResolvedQueueConfig[] {
   const plans = [
     ...Object.entries(jobs).map(([label, handler]) => planJob(label, handler)),

@@ -16,7 +16,7 @@ import { type JobStore, jobsInStateSql, type QueueRow, type RunSql } from './sto
 interface Entry extends ScheduleTiming {
   readonly name: string;
   readonly times: ScheduleDueTimes;
-  /** When this instance looks at the row again. */
+  /** When this instance next reads the schedule's row. */
   checkAtMs: number;
   contest?: Contest | undefined;
 }
@@ -72,7 +72,9 @@ export class ScheduleRunner {
     return Math.min(...this.#entries.map(({ checkAtMs }) => checkAtMs));
   }
 
-  /** Stores this release's due times. Instances with a different schedule stop firing theirs. */
+  /**
+   * Stores this release's schedules. Instances with a different definition of a schedule then stop firing it.
+   */
   async adopt(): Promise<void> {
     for (const entry of this.#entries) {
       entry.checkAtMs = await this.#store.transaction(async (query) => {
@@ -159,8 +161,8 @@ export class ScheduleRunner {
   }
 
   /**
-   * Marks a row that stores another schedule as contested. Returns undefined once the mark has stayed
-   * uncleared for long enough.
+   * Sets the `contested` mark on a row that stores a different definition of the schedule. Returns undefined
+   * once the mark has stayed uncleared for long enough.
    */
   async #contest(query: RunSql, entry: Entry, { contested }: QueueRow): Promise<Fired | undefined> {
     const { name, times, contest } = entry;

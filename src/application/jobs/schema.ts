@@ -56,8 +56,8 @@ export function jobTableMigrations(isSqlite: boolean): Migrations {
       index('dead', 'name, id'),
       `CREATE UNIQUE INDEX holdfast_jobs_key ON holdfast_jobs (service, name, key, slot)
         WHERE key IS NOT NULL`,
-      // Claims lock a queue's row to enforce its limits. `starts` is its rate window; the rest is for
-      // schedules.
+      // A worker locks a queue's row while it claims jobs, to enforce the queue's limits. `starts` is the
+      // rate limit's window, and the remaining columns are for schedules.
       `CREATE TABLE holdfast_job_queues (${queue}, starts TEXT NOT NULL DEFAULT '[]', schedule TEXT,
         next BIGINT, PRIMARY KEY (service, name))`,
       `CREATE TABLE holdfast_job_members (service TEXT NOT NULL, member TEXT NOT NULL, beat BIGINT NOT NULL,

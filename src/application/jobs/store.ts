@@ -84,7 +84,10 @@ export class JobStore {
     );
   }
 
-  /** Locks a queue's row. The lock serializes the claims of a limited queue, and the firing of a schedule. */
+  /**
+   * Locks a queue's row. The lock serializes the claiming of jobs from a queue with a concurrency or rate
+   * limit, and the firing of a schedule.
+   */
   async lockQueue(query: RunSql, name: string): Promise<QueueRow> {
     const [row] = await query<QueueRow>(
       `SELECT starts, schedule, next, fired, contested FROM holdfast_job_queues
@@ -118,9 +121,12 @@ export interface QueueRow {
   readonly starts: string;
   readonly schedule: string | null;
   readonly next: number | null;
-  /** The latest due time that has become a run. */
+  /** The schedule's latest due time for which a job was enqueued. */
   readonly fired: number | null;
-  /** Set by an instance with a different schedule, and cleared by any instance with the stored one. */
+  /**
+   * Set by an instance whose definition of the schedule differs from the stored definition, and cleared by
+   * any instance whose definition matches it.
+   */
   readonly contested: number | null;
 }
 

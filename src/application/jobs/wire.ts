@@ -2,7 +2,7 @@ export { jobsPath } from '../../foundation/std/index.ts';
 
 export interface JobsStatus {
   readonly queues: readonly QueueStatus[];
-  /** The oldest 100 of all queues. */
+  /** The oldest 100 dead letters across all queues. */
   readonly deadLetters: readonly JobDetails[];
 }
 
@@ -11,10 +11,12 @@ export interface QueueStatus {
   readonly name: string;
   /** False if this release has no handler for the queue, whose jobs an earlier release has left behind. */
   readonly hasHandler: boolean;
-  /** Waiting for their due time. It includes `retrying`. */
+  /** The number of jobs that are waiting for their due time. It includes `retrying`. */
   readonly delayed: number;
   readonly retrying: number;
-  /** Waiting for a worker or a limit. */
+  /**
+   * The number of due jobs that are waiting for a worker, or are held back by a concurrency or rate limit.
+   */
   readonly due: number;
   readonly running: number;
   readonly dead: number;

@@ -5,7 +5,10 @@ import { limits } from './limits.ts';
 /** A deterministic state machine. State, commands, queries and results must survive `JSON.stringify`. */
 export interface ReplicatedDefinition<State, Command, Result, Query, View> {
   readonly initial: State;
-  /** Changes `state` in place on every replica: no clock, randomness or I/O. To refuse, throw before that. */
+  /**
+   * Changes `state` in place on every replica, so it must use no clock, randomness or I/O. To reject a
+   * command, throw before changing `state`.
+   */
   apply(state: State, command: Command): Result;
   /** Reads `state` without changing it. */
   query(state: State, query: Query): View;

@@ -19,7 +19,7 @@ export interface LeaderClientOptions {
   readonly label: string;
   /** A linearizable read: the leader responds 200 or 404, and a follower 421. */
   readonly checkPath: string;
-  /** Interval of those reads, which detect a leader that hangs. The default is 250. */
+  /** The interval between reads of `checkPath`, which detect a leader that hangs. The default is 250. */
   readonly checkMs?: number | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface LeaderRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly json?: unknown;
-  /** Includes failovers. The default is 10 s. */
+  /** The timeout for the whole request, including failovers. The default is 10 s. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -79,7 +79,7 @@ export class LeaderClient {
     this.#step = drive(core, (effect) => this.#run(effect));
   }
 
-  /** Call it whenever discovery reports a change. */
+  /** Updates the list of replicas. Call it whenever discovery reports a change. */
   setReplicas(instances: readonly Instance[]): void {
     this.#replicas.know(instances);
     this.#step({ type: 'replicas', replicas: this.#replicas.names });

@@ -1,7 +1,10 @@
 export const limits = {
   /** Requests that one `LeaderClient` has in flight or waiting for a leader. */
   requestsMax: 4_096,
-  /** Requests in flight at the leader. The others wait in the client, where a failover can move them. */
+  /**
+   * The maximum number of requests in flight at the leader. Further requests wait in the client, so that a
+   * failover can redirect them.
+   */
   atLeaderMax: 250,
   requestTimeoutMs: 10_000,
   /** How long a request waits for another leader when the leader's disk is full. */
@@ -12,7 +15,10 @@ export const limits = {
   leaderCheckMs: 250,
   searchMs: 50,
   checkTimeoutMs: 1_000,
-  /** How many redirects and failures are acted on at once, before waiting for the next round of checks. */
+  /**
+   * How many redirects and failures cause an immediate retry, before requests wait for the next round of
+   * leadership checks.
+   */
   immediateRetriesMax: 3,
   /**
    * A repeated refusal of a peer is logged the first time, and after that only once per this many refusals.

@@ -53,7 +53,7 @@ it('logs a refusal again after the link has been up and gone down', () => {
     type: 'link',
     event: { type: 'up', address, session: 's', version: 1, proved: true, number: 1 },
   });
-  // These refusals come from a connection that predates the link.
+  // These refusals come from a connection that was opened before the link to the peer came up.
   tell({}, 5);
   expect(lines).toEqual([line, 'peer up peer=10.0.0.2:8090 proved=true\n']);
   observe({

@@ -31,9 +31,9 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   readonly host: Host;
   readonly log: Logger;
   readonly env: ServiceEnvironment;
-  /** The service's own variables, as its `env` schema yields them. */
+  /** The service's own environment variables, as parsed by its `env` schema. */
   readonly config: Config;
-  /** Registers custom metrics. Those of requests and calls are built in. */
+  /** Registers custom metrics. Metrics for incoming requests and outgoing calls are built in. */
   readonly meter: Meter;
   /**
    * Creates a client that uses another discovery, with the same metrics and traces as `calls`. The caller
@@ -41,15 +41,21 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    */
   callsBy(discovery: Discovery): Calls;
   /**
-   * Guards an internal route: `app.put('/internal', { onRequest: requireKey }, ...)`. Under service identity
-   * it admits only the service itself and the operator.
+   * Guards an internal route: `app.put('/internal', { onRequest: requireKey }, ...)`. When services
+   * authenticate each other with mTLS certificates, it admits only the service itself and the operator.
    */
   readonly requireKey: onRequestHookHandler;
-  /** Like `requireKey`, but under service identity it also admits these services. `'*'` admits every one. */
+  /**
+   * Like `requireKey`, but it also admits these services when services authenticate each other with mTLS
+   * certificates. `'*'` admits every service.
+   */
   requireCaller(...services: AllowedCallers): onRequestHookHandler;
   /** @internal The `allow` of the service's definition. */
   readonly allowed?: Allowed | undefined;
-  /** @internal Set where the instances of the service cannot call each other. */
+  /**
+   * @internal Relays notifications between the service's instances. Set only in deployments where they cannot
+   * call each other.
+   */
   readonly notificationRelay?: NotificationRelay | undefined;
   /**
    * Calls `end` when the service drains, to end long-lived responses such as event streams. If it returns a
@@ -78,7 +84,9 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    * bypassed then.
    */
   serveOverLink?(endpoints: readonly Endpoint[], unwrappedHttp?: ServiceDefinition['http']): Promise<void>;
-  /** @internal Serves ordinary requests for these routes without Fastify, and so without its hooks. */
+  /**
+   * @internal Serves simple, well-formed requests for these routes without Fastify, and so without its hooks.
+   */
   serveDirectly?(routes: readonly DirectRoute[]): Promise<void>;
   /** Serves HTTP/1.1 from raw connections instead of the app. Call it at most once, during start-up. */
   serveWith(make: MakeFront): void;
@@ -104,13 +112,16 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   /** Receives the gRPC calls for all other services, in a proxy such as a gateway. */
   forwardGrpc?(context: ServiceContext<Tables, VariablesOf<Env>>): ForwardGrpc | Promise<ForwardGrpc>;
   /**
-   * The services it calls: looked up at its start, not at its first call. A list of names, or an object with
-   * a policy for each: `{ 'echo-a': { balance: 'round-robin' } }`.
+   * The services that this service calls. They are looked up at start-up instead of at the first call. Give a
+   * list of names, or an object with a policy for each: `{ 'echo-a': { balance: 'round-robin' } }`.
    */
   readonly upstreams?: Upstreams | undefined;
   /** False for a service that calls no other: it starts faster without the client, and `calls` throws. */
   readonly calls?: false | undefined;
-  /** Services that are not looked up in the registry, by their base address; from environment variables. */
+  /**
+   * Returns fixed base addresses, read from environment variables, for services that are not looked up in the
+   * registry.
+   */
   addresses?(variables: Variables): Addresses;
   /** Formats error responses. The default is `{"error":{"code":"not_found","message":"..."}}`. */
   readonly errorBody?: ErrorBody | undefined;
@@ -125,7 +136,10 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   readonly public?:
     | { readonly tls?: { readonly cert: string; readonly key: string } | undefined }
     | undefined;
-  /** Under service identity, the other services that may pass on users, run actions or read events. */
+  /**
+   * The other services that may call on behalf of users, run actions or read events. It applies when services
+   * authenticate each other with mTLS certificates (service identity).
+   */
   readonly allow?: Allowed | undefined;
   /** Metadata that each instance registers with: up to 32 short strings. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;

@@ -23,7 +23,9 @@ export const defaultErrorBody: ErrorBody = ({ code, message }) => ({ error: { co
 export const wantsEnvelope = ({ accept }: IncomingHttpHeaders): boolean =>
   accept?.includes(envelopeType) === true;
 
-/** Error codes for the HTTP statuses that have no direct equivalent among the sixteen codes. */
+/**
+ * Error codes for the HTTP statuses that have no direct equivalent among the sixteen gRPC-style error codes.
+ */
 const codesByStatus: Readonly<Record<number, ErrorCode>> = {
   400: 'invalid_argument',
   401: 'unauthenticated',
@@ -49,7 +51,7 @@ export function refusal(status: number, message: string): ErrorResponse {
 }
 
 /**
- * Converts an error of a handler or the framework to a response. Messages of foreign errors are not sent,
+ * Converts an error of a handler or the framework to a response. Messages of unexpected errors are not sent,
  * because they may name files, queries or addresses.
  */
 export function toErrorResponse(error: unknown): ErrorResponse {

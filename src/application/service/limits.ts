@@ -11,7 +11,7 @@ export const limits = {
   pipelinedMax: 100,
   /** The Retry-After of the 503 for exceeding `requestsInFlightMax`. */
   retryAfterS: 1,
-  /** A handler whose caller has left counts as in flight until it ends, at most this long. */
+  /** A handler whose caller has disconnected counts as in flight until it ends, but for at most this long. */
   abandonedKeptMs: 30_000,
 
   /**
@@ -19,15 +19,15 @@ export const limits = {
    * percent-encoded text.
    */
   headBytesMax: 96 * 1024,
-  /** Headers of one request. */
+  /** The maximum number of headers in one request. */
   headersMax: 200,
-  /** One part of a path, for example a key. */
+  /** The maximum length of one path segment, such as a key. */
   pathPartCharsMax: 96 * 1024,
   bodyBytesMax: 1024 * 1024,
 
-  /** From a connection's first byte, or its acceptance, to the end of the header. */
+  /** The timeout from a connection's first byte, or its acceptance, to the end of the request headers. */
   headersTimeoutMs: 10_000,
-  /** From the first byte of a request to the last of its body. */
+  /** The timeout from the first byte of a request to the last byte of its body. */
   requestTimeoutMs: 60_000,
   /** How often the header and request timeouts are checked. */
   timeoutCheckMs: 1_000,
@@ -35,7 +35,10 @@ export const limits = {
   keepAliveTimeoutMs: 65_000,
   /** The timeout for checking whether the port is already in use. */
   portCheckMs: 500,
-  /** Calls in flight on one external connection, so that one client cannot use all the capacity. */
+  /**
+   * The maximum number of calls in flight on one external connection, so that one client cannot use all the
+   * capacity.
+   */
   forwardedCallsMax: 128,
   /** The idle timeout of an HTTP/2 connection. */
   http2IdleTimeoutMs: 10 * 60_000,
@@ -54,11 +57,14 @@ export const limits = {
    */
   drainNoticeMs: 250,
   /**
-   * During a drain, a connection that is idle for this long is closed. One that is used ten times a second
-   * gets `Connection: close` before that.
+   * During a drain, a connection that is idle for this long is closed. A connection that is used ten times a
+   * second gets `Connection: close` on a response before that.
    */
   drainQuietMs: 100,
-  /** The port closes after an event-loop turn shorter than this, or after `closeTurnsMax` turns. */
+  /**
+   * During a drain, the port closes after an event-loop turn shorter than this, when the accept backlog is
+   * smallest, or after `closeTurnsMax` turns.
+   */
   closeTurnMs: 0.02,
   closeTurnsMax: 200,
   /** How long requests in flight may take to finish. */
@@ -69,7 +75,9 @@ export const limits = {
   telemetryFlushMs: 500,
   /** The limit on the whole drain when the parent process is gone. */
   orphanDrainMs: 900,
-  /** How long the response to a failed assertion may take to leave before the process exits. */
+  /**
+   * After a failed assertion, how long the process waits for the error response to be sent before it exits.
+   */
   bugAnswerMs: 100,
 } as const;
 

@@ -1,4 +1,5 @@
-// On PostgreSQL a local step stores its saga's record with the commit, without seeing whether that worked.
+// On PostgreSQL a local step sends the update of its saga's record together with the commit, without waiting
+// for the update's result.
 import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres } from '../../storage/database/testing/postgres/index.ts';

@@ -35,11 +35,15 @@ export interface StepOptions<Context> {
    * Once this step has begun the saga cannot be cancelled, and once it has succeeded it is never compensated.
    */
   readonly pivot?: boolean | undefined;
-  /** Before the pivot, the saga is compensated after this many failed attempts. The default is 10. */
+  /**
+   * Before the pivot (the irreversible step), the saga is compensated after this many failed attempts. The
+   * default is 10.
+   */
   readonly attemptsMax?: number | undefined;
   /**
-   * The pause after a failure doubles from `backoffMs` up to `backoffMsMax`. With either set, they default
-   * to 1 s and 1 hour as for a job. Otherwise they are 100 ms and 5 s. Retry-After is honoured.
+   * The delay after a failure doubles from `backoffMs` up to `backoffMsMax`. If either option is set, their
+   * defaults are 1 s and 1 hour, as for a job. If neither is set, they are 100 ms and 5 s. Retry-After is
+   * honoured.
    */
   readonly backoffMs?: number | undefined;
   readonly backoffMsMax?: number | undefined;
@@ -91,9 +95,12 @@ export type StepDefinition = { readonly name: string; readonly kind: StepKind } 
       readonly waitMs: Duration<Any>;
       readonly payload: StandardSchemaV1 | undefined;
       readonly children: ChildSagaStepConfig;
-      /** The name by which code refers to the step, if `name` is a former one. */
+      /**
+       * The name by which code refers to the step. It differs from `name` if the step was renamed with
+       * `formerName`.
+       */
       readonly currentName: string;
-      /** Mistakes that do not stop the service from starting. */
+      /** Problems in the definition that do not stop the service from starting. */
       readonly warnings: readonly string[];
     }
 >;
@@ -158,7 +165,10 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     return this as Saga<Input, Results, Any, Seen, Signals>;
   }
 
-  /** Adds any code. It runs at least once, so it and its compensation must be idempotent. */
+  /**
+   * Adds a step that runs arbitrary code. The step runs at least once, so it and its compensation must be
+   * idempotent.
+   */
   step<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
     step: CodeSagaStepOptions<Given<Seen, Results, Context>, Result, Declared>,
@@ -166,7 +176,10 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     return this.#add({ ...step, name, kind: 'step', warnings: this.#unknown(name, step, codeOptions) });
   }
 
-  /** Adds a transaction on this service's database. It commits with the saga's progress, so exactly once. */
+  /**
+   * Adds a step that is a transaction on this service's database. It commits together with the saga's
+   * progress, so it takes effect exactly once.
+   */
   local<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
     step: CodeSagaStepOptions<

@@ -89,8 +89,8 @@ export function stepOutcomeFromError(
   const failure = stepRefusalFromError(error);
   if (failure) return { type: 'refused', failure, isConclusive: step.isRefusalConclusive };
 
-  // Other steps are compensated even if the failed call was never sent, because they may have made earlier
-  // calls.
+  // A step that is not irreversible is compensated even if the failed call was never sent, because the step
+  // may have made earlier calls.
   const delivery = deliveryStatusFromError(error);
   const reach = delivery === 'unsent' && !isIrreversible ? undefined : delivery;
   return { type: 'failed', error: errorText(error), attemptsMax: step.attemptsMax, reach };

@@ -3,7 +3,10 @@ export const limits = {
   /** Another coordinator takes a transaction over when its owner has not written for this long. */
   leaseMs: 5_000,
   leaseRenewalMs: 500,
-  /** A coordinator with a caller waiting for a saga takes it over sooner: after two missed renewals. */
+  /**
+   * If a caller is waiting for a saga, the caller's coordinator takes the saga over after this shorter time,
+   * which is two missed lease renewals.
+   */
   awaitedLeaseMs: 1_200,
   /** How often a coordinator looks for due timers, retries and expired leases. */
   pollMs: 500,
@@ -12,17 +15,22 @@ export const limits = {
    * observe.
    */
   pollAfterCallerMs: 20,
-  /** Rows in one statement. */
+  /** The maximum number of rows in one SQL statement. */
   batchLengthMax: 128,
   /** Transactions that one coordinator executes at once. Further ones wait in the log. */
   runsMax: 1_024,
-  /** After the drain, how long the steps that its last requests have begun may continue. */
+  /**
+   * How long steps that were begun by the service's last requests may continue after the service has drained.
+   */
   closeMs: 1_000,
 
-  /** Defaults for one attempt at a step in this process, and at a participant. */
+  /** The default timeouts for one attempt at a step: in this process, and at a remote participant. */
   stepTimeoutMs: 30_000,
   participantTimeoutMs: 2_000,
-  /** By default a step before the pivot is given up after this many attempts, about 20 s. */
+  /**
+   * The default attempt limit for a step before the pivot (the irreversible step). The attempts take about 20
+   * s in total.
+   */
   attemptsMax: 10,
   /** A transaction is stuck after this many consecutive failures, about 70 s. */
   stuckAfterFailures: 20,
@@ -31,7 +39,7 @@ export const limits = {
   backoffMsMin: 100,
   backoffMsMax: 5_000,
   stuckRetryMs: 30_000,
-  /** The pause of a local step that got no connection, or no write lock. */
+  /** The delay before retrying a local step that could not get a database connection or the write lock. */
   busyPauseMs: 1_000,
   /** The Retry-After that the platform sends to clients for any lock or outage. A step may retry sooner. */
   generalRetryAfterMs: 1_000,
@@ -54,7 +62,7 @@ export const limits = {
   maintenanceMs: 5_000,
   removalsMax: 5_000,
 
-  /** Characters of JSON in an input, a result or a signal. */
+  /** The maximum length of an input, a result or a signal, in characters of JSON. */
   valueLengthMax: 256 * 1024,
   errorLengthMax: 500,
   causesMax: 8,
@@ -67,9 +75,9 @@ export const limits = {
   childrenMax: 100_000,
   childConcurrency: 10,
   childConcurrencyMax: 1_000,
-  /** Characters of JSON in the results of all children of an `each`. */
+  /** The maximum total length of the results of all child sagas of an `each` step, in characters of JSON. */
   childResultsLengthMax: 4 * 1024 * 1024,
-  /** Levels of sagas, including the outermost. */
+  /** The maximum nesting depth of sagas, including the outermost saga. */
   nestingMax: 8,
   shownChildrenMax: 12,
 } as const;

@@ -48,7 +48,10 @@ export const defineTransactionRoute = (route: TransactionRoute): TransactionRout
 /** @internal A request as routed by the gateway. `target` is a module, `status` or `cancel`. */
 export interface RoutedRequest extends RouteCaller, Pick<RouteRequest, 'params'> {
   readonly target: string;
-  /** Set if the token is revoked. The request may then only repeat one that this user has sent before. */
+  /**
+   * The user's id, if the request's token is revoked. The request is then accepted only as a repeat of a
+   * request that this user has sent before.
+   */
   readonly revokedUser?: string | undefined;
 }
 

@@ -26,8 +26,8 @@ export const coordinatorMigrations = (prefix: string): Migrations => [
 ];
 
 /**
- * Children have a table of their own, so that a release without them neither runs nor removes one. In both
- * tables `key` is the id of the outermost saga, with which the row is removed.
+ * Child sagas have their own table, so that a release that does not support them neither runs nor removes
+ * them. In both tables `key` is the id of the outermost saga, and the row is removed together with that saga.
  */
 export const childMigrations = (prefix: string): Migrations => [
   [

@@ -2,8 +2,8 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 
 /**
- * Throws `invalid_argument` if JSON data has text that the database never accepts. A step that stores it
- * would fail for good, and so would its compensation.
+ * Throws `invalid_argument` if JSON data contains text that the database cannot store. A step that stores
+ * such text would fail permanently, and so would its compensation.
  */
 export function refuseUnstorableText(json: unknown, what: string, database: Database<AnyTables>): void {
   const problemOf = (text: string): string | undefined => {

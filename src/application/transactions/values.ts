@@ -1,4 +1,7 @@
-/** How inputs, signals and results are stored. Code gets the same value with and without a restart. */
+/**
+ * How inputs, signals and results are stored. A saga's code receives the same value whether or not the
+ * process restarted in between.
+ */
 import {
   describeProblems,
   encodeOutput,
@@ -11,7 +14,10 @@ import type { StepRecord } from './core/record.ts';
 import { errorText, usageError } from './errors.ts';
 import { limits } from './limits.ts';
 
-/** Rejects with `invalid_argument` if the value does not match, or would not arrive as it is. */
+/**
+ * Converts a value to JSON data. Rejects with `invalid_argument` if the value does not match the schema, or
+ * would not survive serialisation unchanged.
+ */
 export async function toStorableValue(
   schema: Schema | undefined,
   value: unknown,
@@ -40,7 +46,8 @@ export async function toStorableStepResult(
     if (isVast(value)) throw usageError(`It has more than ${limits.valueLengthMax} fields.`);
     if (schema !== undefined) return { result: await toStorableValue(schema, value, 'It') };
     const { json, problems } = toJsonQuickly(value);
-    // A bigint is kept as a number or a string, and an instance as its own fields, if it has any.
+    // Only fields that end up empty count as lost. A bigint is stored as a number or a string, and a class
+    // instance as its own fields, if it has any.
     const lost = problems.filter(({ field }) => isEmpty(at(json, pathOf(field))));
     return { result: await toStorableValue(undefined, json, 'It'), ...(lost.length > 0 && { lost }) };
   } catch (error) {

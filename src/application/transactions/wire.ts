@@ -35,7 +35,10 @@ export const StepRequest = z.object({
   action: name,
   phase: z.enum(['run', 'compensate', 'prepare', 'commit', 'abort']),
   input: z.unknown().optional(),
-  /** False after the pivot, where a refusal is not recorded because the step will be retried. */
+  /**
+   * False after the saga's pivot (its irreversible step). A refusal is then not recorded, because the step
+   * will be retried.
+   */
   mayRefuse: z.boolean(),
   /**
    * With `compensate`: this is the saga's last step, so if its effect cannot be undone, the saga completes

@@ -25,7 +25,10 @@ const checksumsPath = 'checksums.json';
 const versioned = z.object({ format: z.literal(format), version: z.int() });
 const schema = z.object({
   kind: z.enum(['up', 'compose']),
-  /** The name in package.json under `up`, if there is one, or the name of the Compose project. */
+  /**
+   * The project's name: the name in package.json, if any, for a backup of `holdfast up`, or else the name of
+   * the Compose project.
+   */
   project: z.string().nullable(),
   services: z.array(z.string()),
   createdAt: z.iso.datetime(),
@@ -35,11 +38,14 @@ const schema = z.object({
 export type BackupManifest = z.infer<typeof schema>;
 
 export interface BackupContents extends BackupManifest {
-  /** The major version of the PostgreSQL whose base backup is a store. */
+  /** The major version of PostgreSQL, if the archive contains a PostgreSQL base backup. */
   readonly postgresVersion: string | undefined;
 }
 
-/** Consumes the entries of one store. Their paths are relative to it. */
+/**
+ * Consumes the entries of one store (a top-level folder of the archive). Their paths are relative to that
+ * folder.
+ */
 export type BackupStoreReader = (store: string, entries: AsyncIterable<ArchiveEntry>) => Promise<void>;
 
 export async function writeArchive(
@@ -87,7 +93,10 @@ export async function verifyArchive(file: FileHandle, name: string): Promise<Bac
 /** An invalid archive. The message continues a sentence that begins with the archive's name. */
 class Refusal extends Error {}
 
-/** Passes each store to `read`. It throws for damage only when it gets there, so verify the archive first. */
+/**
+ * Passes each store (a top-level folder of the archive) to `read`. It throws only when it reaches a corrupt
+ * part, so verify the archive first.
+ */
 export async function readArchive(file: FileHandle, read: BackupStoreReader): Promise<BackupManifest> {
   const { buffer: magic } = await file.read(Buffer.alloc(2), 0, 2, 0);
   if (magic.toString('hex') !== '1f8b') throw foreign();

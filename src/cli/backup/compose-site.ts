@@ -34,7 +34,7 @@ const isPostgres = (name: string): boolean => /^postgres-\d$/.test(name);
 const isRedis = (name: string): boolean => /^(redis-\d|registry-redis)$/.test(name);
 const isServer = (name: string): boolean => /^(registry|gateway|collector|console)$/.test(name);
 
-/** These run in one-off containers, as the user that owns the volume. */
+/** These scripts run in one-off containers, as the user that owns the volume. */
 const scripts = {
   copyVolume: 'tar c --dereference --hard-dereference -C /data .',
   copyPostgres:

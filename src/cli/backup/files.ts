@@ -3,7 +3,9 @@ import { mkdir, open, readdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ArchiveEntry } from './entries.ts';
 
-/** Lists these paths of a folder and all below them. Links are followed; sockets and pipes left out. */
+/**
+ * Lists these paths of a folder, recursively. Symbolic links are followed, and sockets and pipes are skipped.
+ */
 export async function* readFolderTree(
   folder: string,
   paths: readonly string[],

@@ -29,7 +29,7 @@ function run(commands: BackupPauseCommands['stop']): (string | undefined)[] {
 }
 
 await report(run(order.stop).find(Boolean));
-// Only the last command's result is reported: it depends on the earlier ones, so their timeouts do not matter
-// if it succeeds.
+// Only the last command's result is reported. That command depends on the earlier commands, so if it
+// succeeds, their timeouts do not matter.
 await report(run(order.start).at(-1));
 rmSync(order.draft, { force: true });

@@ -19,7 +19,8 @@ export async function openDataLocation(
   if (options.compose) {
     const { configFile } = findWorkspace(options, folder);
     const compose = new DockerCompose(configFile ? dirname(configFile) : folder, environment);
-    // The stack runs the config in its image, so a missing or broken one here must not prevent a backup.
+    // A Compose stack uses the config inside its image, so a missing or invalid config in this folder must
+    // not prevent a backup.
     const loaded = configFile ? await loadTopology(configFile, { from: folder }) : undefined;
     return ComposeDataLocation.open(compose, loaded?.ok ? loaded.topology.processes : []);
   }

@@ -9,20 +9,29 @@ export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'proj
   readonly name: string;
   /** The services whose database is known to be outside this location. */
   readonly elsewhere: readonly string[];
-  /** Throws a `HoldfastError` if it cannot be backed up now. It stops nothing. */
+  /**
+   * Plans a backup without stopping any process. Throws a `HoldfastError` if this location cannot be backed
+   * up now.
+   */
   planBackup(): Promise<BackupPlan>;
-  /** Throws a `HoldfastError` if these stores cannot be restored here now. It deletes nothing. */
+  /**
+   * Plans a restore without deleting any data. Throws a `HoldfastError` if the backup's contents cannot be
+   * restored here now.
+   */
   planRestore(contents: BackupContents): Promise<RestorePlan>;
 }
 
 export interface BackupPlan {
   readonly stores: string[];
-  /** What must be stopped so that all stores are copied in one state. */
+  /**
+   * The commands that stop and restart the writing processes, so that all data is copied in one consistent
+   * state.
+   */
   readonly pause: BackupPauseCommands;
   entriesOf(store: string): AsyncIterable<ArchiveEntry>;
   /**
    * Returns undefined if a process that writes data is running. Otherwise returns a fingerprint, which
-   * changes if one has run.
+   * changes if such a process runs later.
    */
   stoppedState(): Promise<string | undefined>;
 }

@@ -32,7 +32,10 @@ export const backedUpFolders = ['data', 'engines'];
 /** bin.mjs is not compiled, so it is in `src` in the published package too. */
 const bin = fileURLToPath(new URL('../../../src/cli/bin.mjs', import.meta.url));
 
-/** A restore unpacks each store into this folder inside it, since a store may be on another disk. */
+/**
+ * A restore unpacks each backed-up folder into this subfolder of its destination, because each destination
+ * may be on a different disk.
+ */
 const staging = '.restored';
 
 /** Caches are not copied. A restore deletes them, since they would hold newer data than the databases. */
@@ -89,7 +92,8 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
       );
     }
     const client = await this.#findOrClaim();
-    // A gateway has a folder only if it coordinates transactions, whose log is there.
+    // A gateway has a data folder only if it coordinates transactions, in which case the folder holds its
+    // transaction log.
     const roles = this.#namesIn('data').includes('gateway') ? ['gateway', 'service'] : ['service'];
     const writers = async () =>
       ((await client?.list())?.processes ?? []).filter(
@@ -189,8 +193,8 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
   }
 
   /**
-   * Returns the running `up`. If there is none, this process locks the data folder until it exits, so that
-   * none can start.
+   * Returns a client for the running `holdfast up`. If none is running, this process locks the data folder
+   * until it exits, so that `up` cannot start.
    */
   async #findOrClaim(): Promise<ControlClient | undefined> {
     const found = await findRunningSupervisor(this.#folder);

@@ -5,7 +5,7 @@ import { actionWarnings } from '../up/core/action-warnings.ts';
 import { withUndoCommand } from '../up/core/describe.ts';
 import { requireRunningSupervisor } from './not-running.ts';
 
-/** Has the running `up` carry out one action. Resolves to the exit code. */
+/** Asks the running `holdfast up` to apply one action to its processes. Resolves to the exit code. */
 export async function runProcessAction(
   action: ProcessAction,
   { args, dataFolder, out, err }: CommandInvocation,

@@ -52,7 +52,8 @@ export async function showCollectorLogs(
       throw new UsageError(`The collector has no log of ${unknown}.${didYouMean(unknown, known)}`);
 
     const filter = filterOf(args, instances);
-    // The tail is opened first, so that nothing falls between it and the history.
+    // The live log stream is opened before the history is fetched, so that no record is missed between the
+    // two.
     const tail = options.follow === true ? await request('logs/tail', filter, true) : undefined;
 
     const recent: LogRecord[] = [];

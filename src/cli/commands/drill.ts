@@ -79,7 +79,7 @@ export const run: RunCommand = async (invocation) => {
   }
 };
 
-/** Applies `--scenario`, which replaces the clients of every system. */
+/** Applies `--scenario`, which replaces the drill clients (the load generators) of every system. */
 async function withScenario(topology: Topology, { options, folder }: CommandInvocation): Promise<Topology> {
   if (options.scenario === undefined) return topology;
   const { scenarioFromFile } = await import('../../operations/scenario/index.ts');
@@ -178,7 +178,7 @@ function unjudgedText(end: Exclude<DrillOutcome, { readonly kind: 'judged' }>, p
   return `${state} There is no verdict.`;
 }
 
-/** Reports the drills in planned order. After one without a verdict, no further drill starts. */
+/** Reports the drills in planned order. If a drill ends without a verdict, no further drill starts. */
 function summarise(
   { out }: CommandInvocation,
   planned: readonly PlannedDrill[],

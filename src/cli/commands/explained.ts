@@ -32,7 +32,10 @@ export async function explainUpstreams(
   }
 }
 
-/** Lists where the service is registered, also if `up` did not start it. Empty if the registry is silent. */
+/**
+ * Lists the service's registrations, including instances that `up` did not start. The list is empty if the
+ * registry does not respond.
+ */
 export async function listRegistrations(
   service: string,
   processes: readonly ProcessRow[],

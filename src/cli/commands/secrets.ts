@@ -10,7 +10,7 @@ import { replaceFile } from '../replace-file.ts';
 import { restoreMarkerPathOf } from '../up/driver/data-folder.ts';
 
 const keyName = 'cluster-key';
-/** How long the old key stays valid for calls that were begun with it. */
+/** How long the old cluster key stays valid after a rotation, for calls that were started with that key. */
 const overlapMs = 30_000;
 
 const newSecret = (): string => randomBytes(32).toString('hex');

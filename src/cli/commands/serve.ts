@@ -42,7 +42,10 @@ export const run: RunCommand = async (invocation) => {
   return new Promise<never>(() => {});
 };
 
-/** A platform that sets PORT reaches the process from outside. Otherwise the config decides, as for `up`. */
+/**
+ * If PORT is set, a hosting platform must reach the process from outside. Otherwise the config determines the
+ * address, as for `up`.
+ */
 function addressOf({ processes, network }: Topology, environment: NodeJS.ProcessEnv) {
   const configured = network?.gateway?.host ?? network?.host;
   const { host, port } = parseEnvironment(

@@ -1,4 +1,7 @@
-/** How commands reach the running services. Any instance of a service can respond for all. */
+/**
+ * How commands reach the running services. Any instance of a service can respond on behalf of all its
+ * instances.
+ */
 
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { requestJson } from '../../operations/control/index.ts';

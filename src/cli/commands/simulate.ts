@@ -106,7 +106,8 @@ function tasksOf(
       reportFolder: join(dataFolder, 'simulations'),
     };
   };
-  // The services of the config's own application may call the services of any system.
+  // A system that contains the project's own services may call the services of any other system, so it is
+  // simulated together with all systems.
   const isApp = ({ services }: ResolvedSystem): boolean =>
     topology.processes.some(({ service, program }) => program && services.includes(service));
   const ofSystem = (system: ResolvedSystem): SimulationWorkerTask =>

@@ -54,7 +54,10 @@ function requestOf({ args, options }: CommandInvocation): { path: string; body?:
   return { path: `${locksPath}/${target}/release`, body };
 }
 
-/** `holdfast transactions`. Every service and the gateway may have a log, and a service may have locks. */
+/**
+ * The command `holdfast transactions`. Every service and the gateway may have a transaction log, and a
+ * service may also hold two-phase commit locks.
+ */
 export const run: RunCommand = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [action = '', target = ''] = args;

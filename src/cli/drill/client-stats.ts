@@ -8,7 +8,7 @@ export class ClientStats {
   errors = 0;
   longestStallMs = 0;
   readonly firstErrors: string[] = [];
-  /** When each client whose last operation failed began to wait. */
+  /** For each client whose last operation failed, the time at which its stall began. */
   readonly #waiting = new Map<string, number>();
   #sinceMs: number;
   #before = { operations: 0, errors: 0 };
@@ -19,7 +19,10 @@ export class ClientStats {
     this.#sinceMs = nowMs;
   }
 
-  /** Later operations belong to the checks. They do not count as load, and are reported only if they fail. */
+  /**
+   * Marks the end of the load. Later operations belong to the drill's final checks, so they do not count as
+   * load and are reported only if they fail.
+   */
   end(nowMs: number): void {
     this.#endMs = nowMs;
   }

@@ -10,7 +10,9 @@ export interface Drill {
   readonly isSpared: boolean;
   /** The database engine (PostgreSQL or Redis) that must be running, under `holdfast up --engines`. */
   readonly engine?: EngineName;
-  /** Whether the drill runs the clients of the system's `transactions` instead of the usual ones. */
+  /**
+   * Whether the drill generates load with the system's `transactions` clients instead of its default clients.
+   */
   readonly isTransactional?: boolean;
   /**
    * Whether the drill only kills, stops, pauses and restarts instances, so that it also works under Compose.

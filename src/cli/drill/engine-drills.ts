@@ -13,7 +13,7 @@ export const engineDrills: readonly Drill[] = [
   {
     name: 'database-failover',
     summary: 'kill -9 of the PostgreSQL primary: a replica is promoted, and the old primary follows it',
-    // No other node can take writes until the promotion.
+    // No node accepts writes until a replica has been promoted, so clients may see errors.
     isSpared: false,
     ...requiresEngine('postgres'),
     async run(target) {
@@ -76,7 +76,10 @@ export function requiresEngine(engine: EngineName): Pick<Drill, 'engine' | 'isFo
   };
 }
 
-/** Polls the nodes in a role until they are as expected. Throws `unavailable` if they are not in time. */
+/**
+ * Polls the database nodes that have a given role until they are in the expected state. Throws `unavailable`
+ * on timeout.
+ */
 export async function waitForEngineNodes(
   target: DrillTarget,
   engine: EngineName,

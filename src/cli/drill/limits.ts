@@ -13,14 +13,20 @@ export const limits = {
   pollMs: 100,
   /** The pause between two runs of a scenario's workload. */
   roundPauseMs: 50,
-  /** Timeout for an engine to fail over, or for a node to rejoin. */
+  /** Timeout for PostgreSQL or Redis to fail over, or for one of their nodes to rejoin. */
   engineWaitMaxMs: 50_000,
   enginePollMs: 300,
-  /** Prepared records must be released within this time after the coordinator and participants are back. */
+  /**
+   * The locks of prepared transactions must be released within this time after the coordinator and
+   * participants have recovered.
+   */
   releaseMaxMs: 10_000,
   /** Participants sample the age of their oldest lock about this often. */
   lockSampleMs: 1_200,
-  /** A lock of this age belongs to a transaction that waits for a vote. */
+  /**
+   * A lock of at least this age is assumed to belong to a prepared transaction that is waiting for another
+   * participant's vote.
+   */
   preparedMs: 100,
   metricsTimeoutMs: 2_000,
   /** Timeout for a container to be healthy again: the `start_period` of its health check. */
@@ -35,7 +41,10 @@ export const limits = {
 
   /** Timeout for the setup of the clients. */
   clientsStartMaxMs: 30_000,
-  /** Timeout of each step, since their number grows with the instances. `up` bounds the final recovery. */
+  /**
+   * Timeout of each step of a drill. It applies per step because the number of steps grows with the number of
+   * instances. `up` has its own timeout for the final recovery.
+   */
   stepMaxMs: 60_000,
   /** Timeout for the clients to wait for the system to settle, and to run their checks. */
   checksMaxMs: 180_000,
@@ -50,7 +59,7 @@ export const limits = {
   /** The number of errors that are shown. All errors are counted. */
   errorsShownMax: 5,
   errorCharactersMax: 300,
-  /** Lines shown of a counterexample. */
+  /** The maximum number of lines of a counterexample that are shown. */
   linesShownMax: 40,
   lineCharactersMax: 1_000,
 } as const;

@@ -86,7 +86,10 @@ export function chooseDrills(
   );
 }
 
-/** Keeps the drills whose system and engine are running. Throws if none remains. */
+/**
+ * Keeps the drills whose system and required database (PostgreSQL or Redis) are running. Throws if none
+ * remains.
+ */
 export function runnableDrills(
   planned: readonly PlannedDrill[],
   rows: readonly ProcessRow[],

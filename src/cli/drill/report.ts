@@ -6,8 +6,8 @@ import { drillPlotsOf } from './plots.ts';
 import { type CheckOutcome, checkOutcomeOf, drillStatsText } from './verdict.ts';
 
 /**
- * Stores the latest report of a drill and system as HTML and JSON, and resolves to the page's path. If that
- * fails it rejects and leaves no report, since an older one would be mistaken for this.
+ * Stores the latest report of a drill and system as HTML and JSON, and resolves to the HTML file's path. If
+ * that fails it rejects and leaves no report, since an older report would be mistaken for the new one.
  */
 export async function writeDrillReport(dataFolder: string, report: DrillReport): Promise<string> {
   const folder = join(dataFolder, 'drills');

@@ -75,7 +75,7 @@ class RunningDrill {
     this.#stopped = stopped;
   }
 
-  /** Rejects when it is stopped, and when the report cannot be kept. */
+  /** Runs the drill. Rejects if the drill is stopped, or if its report cannot be saved. */
   async run(): Promise<DrillReport> {
     const { drill, system, keep } = this.#options;
     this.#emit({ type: 'begun', drill: drill.name, system: system.name });
@@ -118,7 +118,7 @@ class RunningDrill {
     }
   }
 
-  /** Resolves to the running clients, or to none if they could not start. */
+  /** Starts the clients and injects the faults. The result has no `clients` if they could not start. */
   async #useAndBreak(): Promise<{ readonly clients?: Clients; readonly problems: readonly Check[] }> {
     this.#phase('warming-up');
     let clients: Clients;

@@ -1,7 +1,10 @@
 import { afterEach, expect, it } from 'vitest';
 import { startTimeoutMs, systemConfigText, TestFolder } from '../testing/harness.ts';
 
-/** Proves that a drill can fail. The console's tests have a passing drill, and `npm run soak` runs all. */
+/**
+ * Proves that a drill can fail. The console's tests cover a passing drill, and `npm run soak` runs all
+ * drills.
+ */
 
 let folder: TestFolder;
 afterEach(() => folder.close());

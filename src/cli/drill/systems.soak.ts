@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, inject, it } from 'vitest';
 import { systemConfigText, TestFolder } from '../testing/harness.ts';
 
-// Runs drills on each system, and checks that they detect every injected bug. The full size runs every drill
-// three times.
+// Runs drills on each system, and checks that they detect every injected bug. A full soak run repeats every
+// drill three times.
 const isFull = inject('isFull');
 const rounds = isFull ? 3 : 1;
 const drills = isFull ? 'all' : 'kill';
@@ -34,7 +34,7 @@ it.each([
   await folder.up(['--break', how]);
   const { code, out } = await folder.run('drill', drills);
   expect(code, out).toBe(1);
-  // The barbershop's three drills of transactions have clients that send no messages.
+  // The barbershop's three transaction drills still pass, because their clients send no chat messages.
   if (isFull) expect(out).toContain(`\n${name === 'barbershop' ? 3 : 0} of `);
   expect(out).toMatch(new RegExp(`\\n {4}${promise} +BROKEN\\n`));
 });

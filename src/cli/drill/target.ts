@@ -21,7 +21,7 @@ export interface DrillTargetOptions {
   readonly system: ResolvedSystem;
   /** All processes of the topology that run. */
   readonly rows: readonly DrilledProcess[];
-  /** Instances or services that the user wants to be cut off. */
+  /** The instances or services that the user wants to partition from the rest of the system, with `--cut`. */
   readonly cut: readonly string[];
   /** Aborted when the drill has to end. */
   readonly ending: AbortSignal;

@@ -10,7 +10,7 @@ const kills = ['coordinator-kill', 'participant-kill', 'transaction-kill-all'];
 async function start(...flags: string[]): Promise<TestFolder> {
   const folder = new TestFolder(systemConfigText('barbershop'));
   onTestFinished(() => folder.close(), 60_000);
-  // Under root, the engines can then run as the user postgres.
+  // When the test runs as root, this lets the database servers run as the user postgres.
   chmodSync(folder.path, 0o755);
   await folder.start(['up', '--no-demo', ...flags]).sees(/All \d+ are ready/, 180_000);
   return folder;

@@ -54,8 +54,8 @@ export function packageJsonFor(
 }
 
 /**
- * Returns the Vite command that builds a page. The gateway serves it under the example's name, and its policy
- * forbids inlined assets.
+ * Returns the Vite command that builds a web page. The gateway serves the page under the example's name, and
+ * the gateway's content security policy forbids inlined assets.
  */
 function buildCommand(page: string): string {
   const options = `--base=/${page.split('/')[1]}/ --assetsInlineLimit=0`;

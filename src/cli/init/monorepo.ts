@@ -20,7 +20,7 @@ export interface PackageManifest {
 
 const lockFiles = ['package-lock.json', 'pnpm-lock.yaml'];
 
-/** Returns undefined for a project that installs on its own. */
+/** Returns the workspace that contains the project, or undefined for a standalone project. */
 export function monorepoOf(home: string): Monorepo | undefined {
   for (let root = home; ; root = dirname(root)) {
     const patterns = packagePatterns(root).map((each) =>

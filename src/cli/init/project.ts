@@ -20,7 +20,8 @@ export function exampleNames(): string[] {
 export function projectFiles(example: string | undefined, isModule: boolean): ProjectFiles {
   const files: ProjectFiles = new Map();
   const templates = join(packageFolder, 'templates');
-  // npm packs neither .gitignore nor tests, so they are stored under other names.
+  // The npm package includes neither .gitignore nor test files, so their templates are stored under other
+  // names.
   for (const [name, content] of read(templates)) {
     const isForApp = name.startsWith('app/') || name === 'holdfast.config.ts';
     if ((example !== undefined && isForApp) || name === 'workspace.Dockerfile') continue;

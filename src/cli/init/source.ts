@@ -8,8 +8,9 @@ const archive = 'vendor/holdfast.tgz';
 
 /**
  * Returns the dependency specifier for Holdfast in a new project, and adds the files that it needs to
- * `files`. It is never a version, because the npm package of this name is a different one. A copy in the
- * project installs with every package manager, and inside an image build. A git checkout is linked instead.
+ * `files`. It is never a version number, because the npm package named holdfast is unrelated. A copy of
+ * Holdfast inside the project installs with every package manager, and inside an image build. If Holdfast
+ * runs from a git checkout, the checkout is linked instead.
  */
 export function addHoldfastDependency(files: ProjectFiles): string {
   if (!packageFolder.includes(`${sep}node_modules${sep}`)) return `file:${resolve(packageFolder)}`;

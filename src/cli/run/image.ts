@@ -31,7 +31,10 @@ export function imageFiles(home: string): Map<string, string> {
   ]);
 }
 
-/** A Dockerfile that `init` wrote and nobody has changed may be replaced by the one for a workspace. */
+/**
+ * Whether an image file may be written: it does not exist yet, or it is the unmodified Dockerfile from `init`
+ * in a project that needs the monorepo Dockerfile.
+ */
 export function isImageFileReplaceable(home: string, name: string): boolean {
   const file = join(home, name);
   if (!existsSync(file)) return true;

@@ -1,5 +1,5 @@
-// The shop of `holdfast init` on PostgreSQL: two copies under load are killed in turn, and then `payments`
-// moves to processes of its own.
+// Runs the shop project of `holdfast init` on PostgreSQL: two `holdfast serve` processes under load are
+// killed in turn, and then `payments` moves to processes of its own.
 
 import { randomUUID } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
@@ -29,7 +29,7 @@ function shopFolder(): TestFolder {
 const peakMibOf = ({ cli }: RunningServeProcess): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${cli.pid}/status`, 'utf8'))?.[1]) / 1024;
 
-/** Each customer repeats an order, at either copy, until it is accepted. */
+/** Each customer retries an order, at either server process, until it is accepted. */
 function startCustomers(ports: readonly number[]) {
   const accepted: string[] = [];
   let isStopped = false;

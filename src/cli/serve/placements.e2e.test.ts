@@ -1,4 +1,4 @@
-// One suite for every way to place the same services in processes.
+// Runs the same tests for each way of distributing the services across processes.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';

@@ -6,7 +6,7 @@ export interface SimulationWorkerTask {
   readonly folder: string;
   /** A task has either a config or a program. */
   readonly configFile: string | undefined;
-  /** The config of the release that each seed starts with. */
+  /** In a simulated rollout, the config of the old release, with which each run starts. */
   readonly olderConfig?: string | undefined;
   readonly program?: ProgramOptions | undefined;
   readonly systems: readonly string[] | undefined;
@@ -23,7 +23,9 @@ export interface SimulationWorkerTask {
   readonly command: string;
 }
 
-/** Asks a worker to explore the scenario, if the scenario or the options call for that. */
+/**
+ * Asks a worker to explore the scenario systematically, if the scenario or the options request exploration.
+ */
 export interface ExploreScenarioInstruction {
   readonly seed: number;
   readonly explore: boolean | undefined;

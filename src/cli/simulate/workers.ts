@@ -24,13 +24,16 @@ export interface SeedSchedule extends Pick<ExploreScenarioInstruction, 'explore'
 interface PoolOptions {
   readonly task: SimulationWorkerTask;
   readonly schedule: SeedSchedule;
-  /** Receives the exploration and the seeds that pass. */
+  /** Collects the result of the exploration and of each seed that passes. */
   readonly tally: SeedResultTally;
   readonly stopped: AbortSignal;
   onProgress(): void;
 }
 
-/** Explores in one worker process, and then runs the seeds in all of them. */
+/**
+ * Runs the systematic exploration of a scenario in one worker process, and then runs the random seeds in all
+ * workers.
+ */
 export class SimulationWorkerPool {
   readonly #options: PoolOptions;
   readonly #startMs = Date.now();

@@ -23,7 +23,7 @@ export function processTable(
 ): string[] {
   const { detailed, wallMs, indent } = options;
   const lacks = (key: keyof ProcessRow): boolean => rows.every((row) => row[key] === null);
-  // A registry knows where an instance is, but neither its pid nor its restarts.
+  // Rows that come from a registry have an instance's host, but neither its pid nor its restart count.
   const isRegistered = rows.some(({ host }) => host !== undefined);
   const uptime = ({ since }: ProcessRow): string =>
     since === '' ? '-' : formatAge(wallMs - Date.parse(since));

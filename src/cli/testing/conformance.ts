@@ -17,7 +17,10 @@ export interface ApiUnderTest {
   readonly url: string;
   /** Each request uses one of these header sets, such as the credentials of a user. */
   readonly headers?: readonly Readonly<Record<string, string>>[];
-  /** Fields that exist, such as the name of a product. Generated inputs reuse them by name. */
+  /**
+   * Field values that exist in the system, such as the name of a product. Generated inputs reuse them for
+   * fields of the same name.
+   */
   readonly known?: readonly object[];
 }
 
@@ -41,8 +44,9 @@ const strange = [
 const strangeBodies = ['', '{', '[]', 'null', '7', '{"__proto__":{}}'];
 
 /**
- * Sends generated requests to each documented operation, half of them damaged, and expects each response to
- * match the document and to be no server error. Returns the statuses that each operation has sent.
+ * Sends generated requests to each documented operation, half of them deliberately malformed, and expects
+ * each response to match the OpenAPI document and not to be a server error. Returns the statuses that each
+ * operation has sent.
  */
 export async function checkConformance(api: Api, subject: ApiUnderTest): Promise<Record<string, number[]>> {
   const documented = new OpenApiValidator(openApi([api]));

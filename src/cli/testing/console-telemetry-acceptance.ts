@@ -14,7 +14,10 @@ interface OpenConsole {
 
 const timeoutMs = 90_000;
 
-/** Tests the screens for logs and requests. It uses the caller's systems, which are slow to start. */
+/**
+ * Tests the console's screens for logs and requests. It reuses the systems that the calling test has started,
+ * because they are slow to start.
+ */
 export function consoleTelemetryAcceptance(running: () => OpenConsole): void {
   it(
     'polls the log counts in the live view, but not in a frozen view',

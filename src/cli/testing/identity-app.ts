@@ -1,4 +1,5 @@
-// A project for the tests of service identity. Each service is this module, chosen by its name.
+// A project for testing how services authenticate each other with mTLS certificates. Every service runs this
+// module, which selects its behaviour by the service's name.
 
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
@@ -51,7 +52,10 @@ const payments = () =>
     },
   });
 
-/** Tries what the request names, and responds with the result or the error's message. */
+/**
+ * Defines a service that performs the action named in the request, and responds with the result or the
+ * error's message.
+ */
 function client(name: string) {
   const received: number[] = [];
   return implement(defineApi(name, { relay }), {

@@ -1,4 +1,5 @@
-// The clients of tls.soak.ts, in a network namespace of their own. They run until their parent says stop.
+// The clients of tls.soak.ts, in a network namespace of their own. They run until their parent process tells
+// them to stop.
 
 import { once } from 'node:events';
 import { get } from 'node:http';

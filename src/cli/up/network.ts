@@ -54,7 +54,10 @@ export function tlsEnvironmentVariables(options: UpOptions): Variables {
   return isTrusted ? { ...variables, HOLDFAST_TRUSTED_NETWORK: 'true' } : variables;
 }
 
-/** Under service identity, returns the variables of a certificate for `name`, which it issues if need be. */
+/**
+ * If services authenticate each other with mTLS certificates (`serviceIdentity`), returns the environment
+ * variables for the certificate of `name`, and issues that certificate if needed.
+ */
 export function serviceCertificateVariables({ topology, dataFolder }: UpOptions, name: string): Variables {
   if (topology.network?.serviceIdentity !== true) return {};
   const folder = join(dataFolder, 'identities', name);

@@ -234,7 +234,9 @@ export class TopologyRun {
     }
   }
 
-  /** Publishes the control server's address in the run file, and rewrites the file if it gets lost. */
+  /**
+   * Publishes the control server's address in the pid file `up.json`, and rewrites the file if it is removed.
+   */
   #publish(record: SupervisorPidRecord): () => void {
     const { dataFolder } = this.#options;
     try {
@@ -269,7 +271,10 @@ export class TopologyRun {
     return spec === undefined ? null : `http://localhost:${spec.port}/?token=${this.#token}`;
   }
 
-  /** Whether the remaining processes are slow and not failing, so that a table would soon be outdated. */
+  /**
+   * Whether the processes that are not ready yet are merely slow and not failing, so that a status table
+   * printed now would soon be outdated.
+   */
   #isOnlySlow(): boolean {
     const missing = this.#fleet.rows().filter(({ state }) => state !== 'ready');
     return missing.length > 0 && missing.every(({ state, problem }) => state === 'starting' && !problem);

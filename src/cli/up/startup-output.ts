@@ -35,7 +35,7 @@ export class StartupOutput {
     return this.#isTableShown;
   }
 
-  /** Prints the table once. Instances that become ready later are logged. */
+  /** Prints the status table once. Instances that become ready later are logged. */
   showTable(): void {
     this.#isTableShown = true;
     const { out } = this.#options;
@@ -54,7 +54,10 @@ export class StartupOutput {
     } else this.#showSuggestions();
   }
 
-  /** Prints the suggested commands if the table came without them and all processes are ready now. */
+  /**
+   * Prints the suggested commands if they were omitted when the status table was printed, and all processes
+   * are ready now.
+   */
   showSuggestionsIfDue(): void {
     const { fleet } = this.#dependencies;
     if (this.#areSuggestionsDue && fleet.rows().every(({ state }) => state === 'ready'))
@@ -82,7 +85,10 @@ export class StartupOutput {
     out.line();
   }
 
-  /** Returns the commands that the systems suggest, or else one for a route of the gateway. */
+  /**
+   * Returns the commands that the systems suggest. If there are none, returns a `curl` command for a gateway
+   * route, or else `holdfast ps`.
+   */
   #suggestions(): string[] {
     const { systems, gateway } = this.#options.topology;
     const { specs } = this.#dependencies.development;

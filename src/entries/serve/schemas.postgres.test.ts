@@ -20,7 +20,7 @@ async function served(services, url) {
   return holdfast;
 }
 
-/** Runs a service as `up` and `run` do: alone, with the URL as it is. */
+/** Runs a service as `holdfast up` and `holdfast run` do: on its own, with the database URL unchanged. */
 async function alone(service, url) {
   const database = async () => ({ place: { url }, env: { DATABASE_URL: url }, remove: async () => {} });
   const services = await startServices([service], { database });
@@ -33,7 +33,10 @@ const tablesNamed = async (name, url) =>
     ({ schemaname }) => schemaname,
   );
 
-/** Every such service has a table `items`, and the same statements. */
+/**
+ * Defines a test service. All services from this function have a table `items`, and run the same SQL
+ * statements.
+ */
 function keeper(name, { migrations = [], next, ...database } = {}) {
   const Text = z.object({ text: z.string() });
   const Api = defineApi(name, {
@@ -210,7 +213,8 @@ CREATE TABLE public.users (id integer);
   });
 
   it('let a role for row-level security find its tables', async () => {
-    // A role of PostgreSQL's own, without rights on tables, so that the test creates none.
+    // The test uses a built-in PostgreSQL role that has no rights on tables, so that it need not create a
+    // role.
     const migrations = [
       "INSERT INTO items VALUES ('mine'), ('yours')",
       'ALTER TABLE items ENABLE ROW LEVEL SECURITY',

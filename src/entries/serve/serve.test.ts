@@ -143,7 +143,7 @@ it('holds a list of callers, over HTTP and over a link', async () => {
   const [friend, stranger] = [callerNamed('friend'), callerNamed('stranger')];
   const holdfast = await started([greeter, friend.service, stranger.service]);
 
-  // The first calls use HTTP, while the link is being opened.
+  // The first calls use HTTP, while the persistent connection between the services is being opened.
   for (let round = 0; round < 20; round++) {
     expect(await holdfast.client(friend.Api).ask()).toBe('the secret');
     expect(await holdfast.client(stranger.Api).ask()).toBe('permission_denied');

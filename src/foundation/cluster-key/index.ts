@@ -1,7 +1,7 @@
 /**
- * The cluster keys of this process. It sends the first and accepts all, so that a key can be replaced while
- * the cluster runs. They are `CLUSTER_KEY` and `CLUSTER_KEY_SECONDARY`, or the lines of `CLUSTER_KEY_FILE`,
- * which is read again when it changes.
+ * The cluster keys of this process. It sends the first key and accepts every key, so that a key can be
+ * rotated while the cluster runs. The keys are `CLUSTER_KEY` and `CLUSTER_KEY_SECONDARY`, or the lines of
+ * `CLUSTER_KEY_FILE`, which is read again when it changes.
  */
 import { readFileSync } from 'node:fs';
 import { describeError, HoldfastError, keyHeader } from '../std/index.ts';
@@ -69,7 +69,8 @@ function use(keys: Keys): void {
 }
 
 /**
- * Returns the keys accepted in place of `key`, starting with the one to send. Undefined if `key` has none.
+ * Returns the keys accepted in place of `key`, starting with the key to send. Returns undefined if `key` was
+ * never set up for rotation in this process.
  */
 export function acceptedKeys(key: string): Keys | undefined {
   if (!given.has(key)) return undefined;

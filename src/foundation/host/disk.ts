@@ -10,7 +10,7 @@ export interface Disk {
    * file has the name.
    */
   makeDirectory(path: string, done: Done<void>): void;
-  /** Names in the folder, without order. */
+  /** Lists the names in the folder, in no particular order. */
   list(path: string, done: Done<readonly string[]>): void;
   /** Opens a file for reading and writing. */
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void;
@@ -53,14 +53,16 @@ export interface DiskLock {
 export interface DiskFile {
   /** Reports the file's size in bytes. */
   size(done: Done<number>): void;
-  /** Up to `length` bytes; fewer only at the end of the file. The array is the caller's to keep. */
+  /**
+   * Reads up to `length` bytes, and fewer only at the end of the file. The caller owns the returned array.
+   */
   read(position: number, length: number, done: Done<Uint8Array>): void;
   /**
    * Writes all bytes or fails. After a failure any part may have been written. A gap between the file's end
    * and `position` reads as zeros. The bytes must not change before the completion.
    */
   write(position: number, bytes: Uint8Array, done: Done<void>): void;
-  /** Cuts the file, or extends it with zeros. */
+  /** Truncates the file to `length`, or extends it with zeros. */
   truncate(length: number, done: Done<void>): void;
   /**
    * Makes all writes that completed before this call durable. After a failure their state is unknown, even if

@@ -2,8 +2,9 @@ import { HoldfastError } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 /**
- * A fault that a drill can inject into a process. Calls, links and the Node host check for faults before they
- * act, which costs one boolean when there is none. A production topology refuses all faults.
+ * A fault that a drill can inject into a process. Calls, persistent connections between services, and the
+ * Node host check for faults before they act, which costs one boolean check when there is no fault. A
+ * production topology refuses all faults.
  */
 export type Fault =
   /**
@@ -23,7 +24,7 @@ export type Fault =
   | { readonly kind: 'clock'; readonly offsetMs: number }
   /** Writes fail as on a full disk, or every operation takes longer. */
   | { readonly kind: 'disk'; readonly full?: boolean; readonly delayMs?: number }
-  /** The process responds to nothing until it is healed; its connections stay open. */
+  /** The process responds to nothing until the fault is removed. Its connections stay open. */
   | { readonly kind: 'pause' };
 
 /** @internal */
@@ -49,8 +50,8 @@ export class Faults {
   }
 
   /**
-   * Returns the id for `heal`. Throws `failed_precondition` in production, and `resource_exhausted` beyond
-   * `faultsMax`.
+   * Injects a fault, and returns the id with which `heal` removes it. Throws `failed_precondition` in
+   * production, and `resource_exhausted` beyond `faultsMax`.
    */
   inject(fault: Fault): number {
     if (!this.#allowed) {
@@ -68,7 +69,7 @@ export class Faults {
     return id;
   }
 
-  /** False when there is no such fault. */
+  /** Removes a fault. Returns false if no fault has this id. */
   heal(id: number): boolean {
     const healed = this.#injected.delete(id);
     if (healed) this.#changed();

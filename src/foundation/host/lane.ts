@@ -8,8 +8,9 @@ interface Held {
 }
 
 /**
- * Applies injected faults to one direction of a connection or link. Actions run in order: at once, after the
- * fault's delay, or, for a drop, once it is healed (a stream cannot lose bytes and continue). @internal
+ * Applies injected faults to one direction of a connection. Actions run in order: immediately, after the
+ * fault's delay, or, for a drop fault, once the fault is removed (a stream cannot lose bytes and continue).
+ * @internal
  */
 export class Lane {
   readonly #clock: Clock;
@@ -49,7 +50,9 @@ export class Lane {
     if (this.#timer === undefined) this.#schedule();
   }
 
-  /** Re-evaluates the faults after a change. If none is left, held actions run at once. */
+  /**
+   * Re-evaluates the injected faults after a change. If no fault remains, the queued actions run immediately.
+   */
   review(): void {
     if (this.#held.length > 0) this.#schedule();
   }

@@ -48,7 +48,7 @@ export interface ConnectionHandlers {
    * The connection is established. Not called on the accepting side, where it is established from the start.
    */
   opened?(): void;
-  /** Bytes in the order they were written. The array is the receiver's to keep. */
+  /** Delivers bytes in the order in which they were written. The receiver owns the array. */
   received(bytes: Uint8Array): void;
   /** Called when the write queue has emptied after `write` returned false. Writing may continue. */
   drained?(): void;

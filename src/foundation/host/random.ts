@@ -6,6 +6,6 @@ export interface Random {
   u32(): number;
   /** A number in [0, 1), with 32 random bits. */
   fraction(): number;
-  /** A new array, the caller's to keep. */
+  /** Returns random bytes in a new array, which the caller owns. */
   bytes(count: number): Uint8Array;
 }

@@ -34,7 +34,7 @@ export class MemorySocket extends Duplex {
   #inContext = AsyncLocalStorage.snapshot();
   #unread: Buffer[] = [];
   #unreadBytes = 0;
-  /** How the peer's output ends after the unread bytes. */
+  /** How the peer's stream ends once the buffered bytes have been read. */
   #ending: 'none' | 'end' | 'reset' | 'delivered' = 'none';
   #wantsBytes = false;
   #isScheduled = false;
@@ -56,7 +56,7 @@ export class MemorySocket extends Duplex {
     this.#onread = onread;
   }
 
-  /** This end as the type that servers and clients declare. */
+  /** This object cast to `net.Socket`, the type that HTTP servers and clients expect. */
   get asSocket(): Socket {
     return this as unknown as Socket;
   }
@@ -205,7 +205,8 @@ export class MemorySocket extends Duplex {
     this.bytesRead += length;
     this.#idleTimer?.refresh();
 
-    // Cleared first, because the reader may ask for more bytes while it is being given these.
+    // The flag is cleared before the bytes are delivered, because the reader may ask for more bytes during
+    // the delivery.
     this.#wantsBytes = false;
     const wantsMore = onread && buffer ? onread.callback(length, buffer) : this.push(bytes);
     this.#wantsBytes ||= wantsMore !== false;

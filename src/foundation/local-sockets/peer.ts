@@ -7,7 +7,10 @@ export interface LocalPeer {
   readonly service: string;
   /** The `host:port` that the caller dialled. */
   readonly authority: string;
-  /** Whether the config has `serviceIdentity`, under which an omitted list of callers allows none. */
+  /**
+   * Whether the config has `serviceIdentity`, so that services authenticate each other. An omitted list of
+   * allowed callers then allows no caller.
+   */
   readonly hasIdentity: boolean;
 }
 

@@ -32,7 +32,10 @@ export async function validateJson<T>(
   return result.issues === undefined ? result : { problems: fieldProblemsOf(result.issues) };
 }
 
-/** Returns `json` with a `Date` wherever the schema takes or yields one. No transform affects the result. */
+/**
+ * Returns `json` with a `Date` wherever the schema accepts or produces a `Date`. The schema's transforms do
+ * not affect the result.
+ */
 export async function restoreDates(schema: Schema, json: unknown): Promise<unknown> {
   const { input, result } = await validateWithDates(schema, json);
   return result.issues === undefined ? overlay(json, result.value) : input;

@@ -1,6 +1,7 @@
 /**
  * Validating a stored value again would repeat its transforms, and could reject it. So the defaults of absent
- * fields are found by walking the schema. Standard Schema cannot do that, so this knows zod and valibot.
+ * fields are found by walking the schema. Standard Schema does not support that, so this module reads the
+ * internals of zod and valibot schemas.
  */
 import { toJson } from './json.ts';
 import type { Schema } from './schema.ts';

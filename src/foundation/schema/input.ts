@@ -57,7 +57,7 @@ export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown)
 
 const changed = 'would not arrive as it was sent: its schema yields another value each time';
 
-/** Adds the fields that only the output has. */
+/** Returns the input with the fields that exist only in the schema's output, which are its defaults. */
 function withDefaults(input: unknown, output: unknown): unknown {
   if (!isObject(input) || !isObject(output)) return input;
   if (Array.isArray(input)) return input.map((item, index) => withDefaults(item, output[index]));
@@ -65,7 +65,10 @@ function withDefaults(input: unknown, output: unknown): unknown {
   return { ...output, ...Object.fromEntries(own) };
 }
 
-/** The paths of the fields that only the input has. A path applies to every item of the arrays on it. */
+/**
+ * Returns the paths of the fields that are in the input but not in the schema's output. A path that passes
+ * through an array applies to every item of the array.
+ */
 function extraFields(input: unknown, output: unknown, path: FieldPath): FieldPath[] {
   if (!isObject(input)) return [];
   const inner = (key: string | number): unknown => (isObject(output) ? output[key] : undefined);

@@ -36,8 +36,8 @@ export const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
 
 /**
  * Converts a value to JSON data and names each field that would change. It never throws. A `Date`, or another
- * object with `toJSON`, becomes what that returns; an undefined field is left out; and -0 becomes 0. With
- * `dropsMethods`, an instance of a class that has public fields is those fields.
+ * object with `toJSON`, becomes the result of that method; an undefined field is left out; and -0 becomes 0.
+ * With `dropsMethods`, a class instance that has public fields becomes a plain object with those fields.
  */
 export function toJson(value: unknown, dropsMethods = false): JsonConversion {
   const problems: FieldProblem[] = [];
@@ -126,7 +126,8 @@ const isEntity = (object: object): boolean =>
 export function isPlainData(object: object): boolean {
   let prototype: object | null = Object.getPrototypeOf(object);
   if (prototype === Object.prototype || Array.isArray(object)) return true;
-  // The end of the chain is not compared with Object.prototype, because each realm has its own.
+  // The end of the prototype chain is not compared with Object.prototype, because each JavaScript realm has
+  // its own Object.prototype.
   for (
     ;
     prototype !== null && Object.getPrototypeOf(prototype);

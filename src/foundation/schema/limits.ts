@@ -1,9 +1,12 @@
 /** Bounds of validation and of conversion to JSON. */
 export const limits = {
-  /** Problems reported for one value, and the characters of each: they may be sent to a client. */
+  /**
+   * The maximum number of problems reported for one value, and the maximum length of each. They are limited
+   * because they may be sent to a client.
+   */
   problemsMax: 100,
   textLengthMax: 300,
-  /** Levels of nesting in a value. */
+  /** The maximum nesting depth of a value. */
   depthMax: 1_000,
   /** The nesting depth up to which values are copied without a check for circular references. */
   plainDepthMax: 12,

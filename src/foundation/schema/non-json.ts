@@ -17,8 +17,8 @@ const nonJsonTypes = new Set(['bigint', 'set', 'map', 'symbol', 'nan', 'file', '
 const nodesMax = 2_000;
 
 /**
- * Finds the fields of a zod or valibot schema that accept (`input`) or yield (`output`) a type that JSON
- * lacks. Whatever it cannot see is still refused when a value is sent.
+ * Finds the fields of a zod or valibot schema that accept (`input`) or produce (`output`) a type that JSON
+ * cannot represent. A field that this static check misses is still rejected when a value is sent.
  */
 export function nonJsonFields(
   schema: Schema | undefined,

@@ -20,7 +20,8 @@ export type WithDates<S extends Schema> = Pick<S, '~standard'> & {
  * const Appointment = withDates(z.object({ startsAt: z.date() }));
  */
 export function withDates<S extends Schema>(schema: S): WithDates<S> {
-  // `restore` is attached to the schema, so that bundlers leave it out of a page that never uses `withDates`.
+  // `restore` is attached to the schema, so that bundlers leave it out of a browser bundle that never uses
+  // `withDates`.
   const restore = (json: unknown): Promise<unknown> => restoreDates(schema, json);
   return { '~standard': schema['~standard'], keepsDates: true, wrapped: schema, restore };
 }

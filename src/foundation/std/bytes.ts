@@ -3,7 +3,10 @@ export class MalformedBytes extends Error {
   override readonly name = 'MalformedBytes';
 }
 
-/** A writer's results are allocated in slabs of this size, unless they would fill a large part of one. */
+/**
+ * The buffers that a `ByteWriter` returns are cut from shared slabs of this size, unless they would fill a
+ * large part of a slab.
+ */
 const slabBytes = 64 * 1024;
 const ownSlabBytesMin = slabBytes / 8;
 /** An empty Buffer, or undefined in a browser, which loads this folder too but has no Buffer. */
@@ -173,7 +176,7 @@ export class ByteReader {
     this.#skip(length);
   }
 
-  /** A view of the bytes given, not a copy. */
+  /** Reads `length` bytes as a view of the input, without copying. */
   view(length: number): Uint8Array {
     const start = this.#skip(length);
     return this.#bytes.subarray(start, start + length);

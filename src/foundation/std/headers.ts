@@ -17,5 +17,8 @@ export const userHeader = 'x-holdfast-user';
 /** @internal Like `allowedOriginHeader`, if the route's `cors` also allows cookies. */
 export const cookiesAllowedHeader = 'x-holdfast-allowed-cookies';
 
-/** @internal The media type that a typed client sends in `Accept`, to get errors in the default format. */
+/**
+ * @internal The media type that a typed client sends in `Accept`, to get errors in Holdfast's default error
+ * format.
+ */
 export const envelopeType = 'application/vnd.holdfast+json';

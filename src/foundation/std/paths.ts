@@ -1,4 +1,5 @@
-// The platform routes that the console reads. They are here so that it need not load their handlers.
+// The paths of the platform routes that the console reads. They are defined here so that the console need not
+// load the routes' handlers.
 
 /** @internal `GET` returns `{ operations }`. */
 export const operationsPath = '/_holdfast/api';

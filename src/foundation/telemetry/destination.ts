@@ -3,9 +3,9 @@ import { fstatSync, type Stats, write as writeFile, writeSync } from 'node:fs';
 import { clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
 
-/** Where lines go. `write` never blocks and never throws. */
+/** The destination of log lines. `write` never blocks and never throws. */
 export interface LogDestination {
-  /** One line with its line feed. */
+  /** Writes one line, which includes its line feed. */
   write(line: string): void;
   /** Resolves when all lines so far are written, or after a timeout. */
   flush(): Promise<void>;

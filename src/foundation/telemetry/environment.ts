@@ -31,7 +31,10 @@ export interface ExportSettings {
   readonly headers: Readonly<Record<string, string>>;
   /** Replaces `endpoint` and `headers` for a signal. */
   readonly targets?: { readonly [signal in OtlpSignal]?: ExportTarget | undefined } | undefined;
-  /** False for a signal that has no endpoint, or whose `OTEL_TRACES_EXPORTER`, and so on, is `none`. */
+  /**
+   * False for a signal (traces, metrics or logs) that has no endpoint, or whose exporter variable, such as
+   * `OTEL_TRACES_EXPORTER`, is `none`.
+   */
   readonly traces: boolean;
   readonly metrics: boolean;
   readonly logs: boolean;
@@ -50,7 +53,7 @@ export function readTelemetryEnvironment(given: EnvironmentVariables): Telemetry
   };
   const exporting = exportingIn(variables);
   const sampling = samplingIn(variables);
-  // These have one supported value, so they are only checked.
+  // These variables have only one supported value, so they are validated and otherwise unused.
   variables.choice('OTEL_PROPAGATORS', ['tracecontext']);
   variables.choice('OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE', ['cumulative']);
   return { isDisabled, resource, exporting, sampling, problems: isDisabled ? [] : variables.problems() };

@@ -6,7 +6,10 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
 /** The fields of a log line, in display order. Undefined fields are omitted. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** Names whose values never reach a log, however they are written: `X-Holdfast-Key`, `x_holdfast_key`. */
+/**
+ * The field names whose values are never logged, in any spelling, such as `X-Holdfast-Key` or
+ * `x_holdfast_key`.
+ */
 const secretNames = new Set([
   'authorization',
   'proxyauthorization',
@@ -49,7 +52,10 @@ export function sanitizeLogFields(fields: LogFields): LogFields {
   return all;
 }
 
-/** Adds the stack of the field `error`, with those of its causes, unless the line has one. */
+/**
+ * Adds a `stack` field with the stack traces of the `error` field and its causes, unless the log line already
+ * has a stack.
+ */
 export function withErrorStackField(fields: LogFields): LogFields {
   // A retryable error gets no stack, because an outage or an overload would repeat the same one for every
   // request.
@@ -93,8 +99,8 @@ interface Budget {
 }
 
 function shownObject(name: string, value: object, budget: Budget): unknown {
-  // A thrown plain object is reduced to its message, because those of some SDKs hold a whole request with its
-  // credentials.
+  // A thrown plain object is reduced to its message, because the objects that some SDKs throw hold a whole
+  // request with its credentials.
   const isThrown = name === 'error' && typeof (value as Partial<Error>).message === 'string';
   if (value instanceof Error || isThrown) return shownText(name, describeError(value));
   if (value instanceof URL) return shownText('url', value.href);

@@ -3,7 +3,7 @@ import type { Logger as Pino } from 'pino';
 import type { LogFields } from './fields.ts';
 import type { LineFormat, LineFormatOptions } from './record.ts';
 
-/** The names that every line uses itself, which a field must not duplicate. */
+/** The keys that every JSON log line already has, which a field must not duplicate. */
 const reserved = ['time', 'level', 'event', 'trace_id'];
 
 /**
@@ -13,7 +13,7 @@ const reserved = ['time', 'level', 'event', 'trace_id'];
  * `<phrase>_<name>`, so that no key occurs twice.
  */
 export function jsonLineFormat(options: LineFormatOptions): LineFormat {
-  // Loaded only by services that log JSON: it takes 8 MB.
+  // pino is loaded only by services that log JSON, because it takes 8 MB.
   const { pino } = createRequire(import.meta.url)('pino') as typeof import('pino');
   const to = pino(
     {

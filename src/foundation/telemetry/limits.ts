@@ -2,15 +2,23 @@ import { connectionIdleMs } from '../tls/index.ts';
 
 /** Bounds of telemetry. */
 export const limits = {
-  /** Characters of log lines that wait for their destination; lines beyond are dropped and counted. */
+  /**
+   * The maximum number of characters buffered for the log destination. Further lines are dropped and counted.
+   */
   logWaitingCharsMax: 4 * 1024 * 1024,
-  /** Characters of one field's value; the rest is cut off and its length noted. */
+  /**
+   * The maximum length of one log field's value, in characters. A longer value is truncated, and its length
+   * is noted.
+   */
   logValueCharsMax: 32 * 1024,
   /** Nested objects in a field are followed this deep. */
   logDepthMax: 5,
   /** Entries of one nested object or array that are shown. */
   logEntriesMax: 100,
-  /** The most field names whose secrecy verdict and JSON form are cached. */
+  /**
+   * The maximum number of field names for which the JSON form, and whether the name denotes a secret, are
+   * cached.
+   */
   fieldNamesKnownMax: 1_000,
   /** This many writes per second are made without a delay, so that a quiet process logs at once. */
   logPromptWritesPerS: 50,
@@ -37,17 +45,20 @@ export const limits = {
    * a sample is enough.
    */
   remarkablePerSMax: 100,
-  /** Calls that one request remembers for its trace. */
+  /** The maximum number of outgoing calls that are buffered for one request's trace. */
   callsPerRequestMax: 100,
   /**
-   * Spans or log records serialised together into one string (a row). This many block the event loop for
-   * under a millisecond.
+   * The maximum number of spans or log records that are serialised together into one string (a row).
+   * Serialising this many blocks the event loop for under a millisecond.
    */
   recordsInRowMax: 256,
-  /** Rows of serialised records that may wait for export. Beyond this the oldest is dropped. */
+  /**
+   * The maximum number of rows (groups of records serialised together) that may wait for export. Beyond this
+   * the oldest row is dropped.
+   */
   rowsWaitingMax: 32,
   recordsWaitingCharsMax: 16 * 1024 * 1024,
-  /** Rows of serialised records are added to an export request until it has this many characters. */
+  /** Serialised records are added to an export request until it has this many characters. */
   requestChars: 512 * 1024,
   /** Requests up to this size, which is almost all, use pooled buffers. */
   requestBytesKeptMax: 1024 * 1024,

@@ -55,7 +55,7 @@ export interface LoggerOptions {
   readonly level: LogLevel;
   /** The service name, which begins each line as `service=...`. */
   readonly service?: string | undefined;
-  /** More about the service, for formats that include it. */
+  /** Further details of the service, for log formats that include them. */
   readonly about?: LoggedService | undefined;
   /** Takes each line with its line feed; by default they go to standard output, in the background. */
   readonly write?: ((line: string) => void) | undefined;

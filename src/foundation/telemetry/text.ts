@@ -1,6 +1,9 @@
 import type { LogFields, LogLevel } from './fields.ts';
 
-/** Values that may stand without quotes: no space, quote, `=`, control or other character that misleads. */
+/**
+ * Matches values that need no quotes: they contain no space, quote, `=`, control character or other character
+ * that could be misread.
+ */
 const bareValue = /^[\w./:@%+,~*[\]-]+$/;
 const bareName = /^[\w.-]+$/;
 const barePhrase = /^[A-Za-z][\w-]*(?: [\w-]+)*$/;

@@ -52,7 +52,10 @@ export class OtelVariables {
     this.#problems.add(problem);
   }
 
-  /** Call it after everything supported has been read. `OTEL_FORWARD_*` are the collector's. */
+  /**
+   * Returns the warnings. Call it after all supported variables have been read. `OTEL_FORWARD_*` variables
+   * are exempt, because the collector reads them.
+   */
   problems(): string[] {
     const unread = Object.keys(this.#variables).filter(
       (name) => /^OTEL_(?!FORWARD_)/.test(name) && !this.#read.has(name) && this.text(name) !== undefined,

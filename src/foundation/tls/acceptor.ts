@@ -11,7 +11,10 @@ export interface AcceptorOptions {
   readonly files: CertificateFiles;
   /** A DNS name that a client's certificate must have. */
   readonly name?: string | undefined;
-  /** Set under service identity, where a client's certificate must name its service. */
+  /**
+   * Set when services authenticate each other with mTLS certificates. A client's certificate must then name
+   * its service.
+   */
   readonly identity?: string | undefined;
   readonly warn?: ((message: string) => void) | undefined;
 }

@@ -15,7 +15,10 @@ export interface ClusterTls {
    * cluster.
    */
   readonly name: string | undefined;
-  /** Under service identity, the service that this process's certificate names. Every peer must have one. */
+  /**
+   * When services authenticate each other with mTLS certificates, the service that this process's certificate
+   * names. Every peer's certificate must then name a service too.
+   */
   readonly identity: string | undefined;
 }
 

@@ -68,7 +68,7 @@ export function isEncrypted(socket: object): boolean {
   return (socket as TLSSocket).encrypted === true;
 }
 
-/** Whether the client used an `https://` address. A member uses `http://` even with TLS. */
+/** Whether the client used an `https://` address. A cluster member uses `http://` addresses even with TLS. */
 export function isHttpsClient(socket: object): boolean {
   return isEncrypted(socket) && (socket as TLSSocket).servername !== clusterServerName;
 }

@@ -1,12 +1,12 @@
 import type { X509Certificate } from 'node:crypto';
 import { localPeerOf } from '../local-sockets/index.ts';
 
-/** The identity of the CLI and the console, which may use everything. */
+/** The certificate identity of the CLI and the console, which may call every service. */
 export const operatorIdentity = 'operator';
 
 const suffix = '.service.holdfast.internal';
 
-/** The DNS name that makes a certificate a service's own. */
+/** Returns the DNS name that identifies a service in its certificate. */
 export const serviceIdentityDnsName = (service: string): string => service + suffix;
 
 /** Returns the service that a certificate names, or undefined unless it names exactly one. */
@@ -37,8 +37,9 @@ export function withPeerIdentity<Socket extends object>(socket: Socket, name: st
 }
 
 /**
- * Returns the service that sent a request, as its certificate or the shared process names it. Undefined
- * without service identity, and for a client of a public service.
+ * Returns the service that sent a request, from its mTLS certificate or, for an in-process call, from the
+ * connection. Undefined if services do not authenticate each other (`serviceIdentity` is off), and for a
+ * client of a public service.
  */
 export function callerOf({ socket }: { readonly socket?: object | undefined }): string | undefined {
   const local = localPeerOf(socket);

@@ -6,8 +6,9 @@ let isMember: ((peer: DialTarget) => boolean) | undefined;
 
 /**
  * Makes every HTTP and WebSocket client in this process use mutual TLS for the peers that `select` accepts,
- * by replacing `net.connect`. Only for the CLI and the console, which run a system's commands, loads and
- * drills: those are written with plain clients of any library. A later call replaces the selection.
+ * by replacing `net.connect`. It is only for the CLI and the console, which run a system's commands, load
+ * generators and drills, since that code may use plain clients of any library. A later call replaces the
+ * selection.
  */
 export function useMutualTlsFor(select: (peer: DialTarget) => boolean): void {
   const isInstalled = isMember !== undefined;

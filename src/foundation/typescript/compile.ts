@@ -15,7 +15,10 @@ export interface CompiledSource {
    * run.
    */
   readonly strippedShape?: ModuleImportsAndExports | undefined;
-  /** The transformer's options as JSON. Absent if removing the types was enough, which moves no code. */
+  /**
+   * The transformer's options as JSON. Absent if type stripping was enough, which preserves all source
+   * positions.
+   */
   readonly options?: string;
 }
 

@@ -23,7 +23,10 @@ export function markNeedsLoader(file: string): void {
   searchedFiles.add(file);
 }
 
-/** Whether Node finds the file, and all that it imports, by itself. The caller checks its syntax. */
+/**
+ * Whether Node can resolve the file and all its imports without the loader. The caller checks the file's
+ * syntax.
+ */
 export function resolvesWithoutLoader(file: string, shape: ModuleImportsAndExports): boolean {
   const specifiers = [...shape.requests.map(({ specifier }) => specifier), ...shape.exportsAllOf];
   const verdict =

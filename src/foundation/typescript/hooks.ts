@@ -48,7 +48,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
 
 type Resolved = ReturnType<ResolveHookSync>;
 
-/** False for `require`. */
+/** Whether the module is loaded by `import` and not by `require`. */
 const isImport = ({ conditions }: { conditions: Iterable<string> }): boolean =>
   [...conditions].includes('import');
 

@@ -75,8 +75,8 @@ export function commonJsFacadeUrl(
   );
   if (doubtful.length === 0) return undefined;
 
-  // `~` marks a name that may be missing: one that the code never reads may be a type, and a namespace member
-  // may be absent.
+  // `~` marks an imported name that may be missing: a name that the code never reads may be a type, and a
+  // namespace member may be absent.
   const names = new Map(doubtful.map(({ imported, use }) => [imported, use === 'value' ? '' : '~']));
   return url + facadeQuery + [...names].map((entry) => entry.join('')).join();
 }

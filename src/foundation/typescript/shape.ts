@@ -118,7 +118,7 @@ function parse(code: string): Acorn.Program {
   }
 }
 
-/** A script has no `import.meta`, and no `await` at the top level. */
+/** Whether the code parses as a script, which has no `import.meta` and no top-level `await`. */
 function isScript(code: string): boolean {
   try {
     parseAs('commonjs', code);

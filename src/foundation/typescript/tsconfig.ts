@@ -56,7 +56,10 @@ function maySet(tsconfig: string, setting: RegExp): boolean {
   return setting.test(text) || /"(extends|references)"/.test(text);
 }
 
-/** Vite's and Nx's tsconfig.json hold no files themselves, and refer to the configs that do. */
+/**
+ * In Vite and Nx projects, tsconfig.json includes no files itself, and only references the configs that
+ * include them.
+ */
 function projectOf(file: string, tsconfig: string): Project {
   const project = readProject(tsconfig);
   if (project.includes(file)) return project;

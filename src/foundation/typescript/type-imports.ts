@@ -13,7 +13,7 @@ type Kind = 'value' | 'type' | 'absent';
 
 const followingComma = /(?:\s|\/\*.*?\*\/|\/\/[^\n]*\n)*,/sy;
 
-/** What precedes a name that exists only for the type checker. An ambient declaration counts as a type. */
+/** Patterns for the keywords that declare a type-only name. An ambient declaration counts as a type. */
 const typeDeclarations = [
   /\b(?:interface|type|namespace)\s+/,
   /\btype\s*\{[^}]*?(?<![\w$])/,
@@ -86,7 +86,8 @@ function kindOf(name: string, specifier: string, parent: string, visited: Set<st
   const declaresType = hasTypeDeclaration(source, name);
   if (file.endsWith('.d.ts')) return 'type';
 
-  // A file of types alone has no module syntax either, once they are removed.
+  // Missing module syntax does not prove that a file is CommonJS, because a file that has only types has no
+  // such syntax either once they are stripped.
   const { code, shape } = compileSource(file, source);
   const isCommonJs = !shape.hasModuleSyntax && /\b(module|exports)\b/.test(code);
   if (isCommonJs && !declaresType) return 'value';

@@ -35,11 +35,14 @@ export interface CallPreferences {
   /** Timeout of each attempt. The default comes from the service's policy. */
   readonly attemptTimeoutMs?: number | undefined;
   /**
-   * Whether the call is safe to send twice, even while its first attempt runs. By default reads are, and PUT
-   * and DELETE are repeated only after a lost connection or a failure response.
+   * Whether the call is safe to send twice, even while its first attempt runs. By default this is true for
+   * reads, while PUT and DELETE are repeated only after a lost connection or a failure response.
    */
   readonly idempotent?: boolean | undefined;
-  /** @internal The service executes the request once, and gives every attempt the same response. */
+  /**
+   * @internal Whether the request has an idempotency key, so that the service executes it once and gives
+   * every attempt the same response.
+   */
   readonly isKeyed?: boolean | undefined;
   /** Calls with the same key go to the same instance, where the policy's balance is ring-hash. */
   readonly key?: string | undefined;
@@ -67,7 +70,10 @@ export interface RequestOptions extends ResponsePreferences {
   readonly context?: CallContext | undefined;
   /** @internal Replaces `callTimeoutMs` for a call with no `timeoutMs` and no inherited deadline. */
   readonly defaultTimeoutMs?: number | undefined;
-  /** @internal Set by typed clients: the call uses a link to an instance that offers one. */
+  /**
+   * @internal Set by typed clients. The call then uses a link (a persistent connection between services)
+   * instead of HTTP, if the instance supports links.
+   */
   readonly link?: LinkRequestOptions | undefined;
 }
 
@@ -110,7 +116,10 @@ export interface Calls {
   adopt(policies: Readonly<Record<string, UpstreamPolicy>>): void;
   /** Returns the gRPC connections that all calls of this process share, for a custom transport. */
   grpcConnections(): Promise<GrpcConnections>;
-  /** @internal Forwards a gateway's request over a link. It is undefined if links are disabled. */
+  /**
+   * @internal Forwards a gateway's request over a link (a persistent connection between services). It is
+   * undefined if links are disabled.
+   */
   readonly forward?: LinkConnections['forward'] | undefined;
   /** @internal Classifies a request by its own `idempotent`, the policy's routes, and its method. */
   repeatability(service: string, method: string, path: string, idempotent?: boolean): Repeatability;
@@ -128,7 +137,10 @@ export interface CallsOptions {
   readonly policies?: Readonly<Record<string, UpstreamPolicy>> | undefined;
   /** The zone of this process. Instances in the same zone are preferred. */
   readonly zone?: string | undefined;
-  /** Lets typed calls use links, which are authenticated with this key. Without it they use HTTP. */
+  /**
+   * Lets typed calls use links (persistent connections between services), which are authenticated with the
+   * cluster key. Without this option, typed calls use HTTP.
+   */
   readonly links?: { readonly clusterKey: string | undefined } | undefined;
   readonly observe?: Observe<CallsEvent> | undefined;
   readonly detail?: Detail | undefined;

@@ -196,7 +196,7 @@ class ProcessCalls implements Calls, TransportCallStarter {
     const onReplaced = (target: Target): void =>
       notifyAttemptReplaced(this.#pools, target, links?.clusterKey);
     // The driver's discovery watch serves many requests, so it must not inherit the async context of the
-    // first.
+    // first request.
     const made = this.#outside(
       () =>
         new UpstreamDriver({

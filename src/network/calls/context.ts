@@ -31,7 +31,10 @@ export class CallContext {
   readonly attempt: number;
   /** Whether the request gets a span, which is the parent of the spans of its calls. */
   isServed = false;
-  /** The span has not ended: finished calls are buffered until the sampling decision is made. */
+  /**
+   * Whether the request's span is still open. While it is, finished calls are buffered until the sampling
+   * decision is made.
+   */
   isOpen = false;
   calls: CallEnded[] | undefined;
   /** @internal What the handler threw, for the request's span. */
@@ -66,8 +69,9 @@ export class CallContext {
   }
 
   /**
-   * Monotonic milliseconds on this host's clock. Undefined when the caller set none, and from the moment the
-   * response begins: the caller does not wait for work that continues after that.
+   * The request's deadline, in milliseconds on this host's monotonic clock. Undefined if the caller set no
+   * deadline, and once the response has begun, because the caller does not wait for work that continues after
+   * that.
    */
   get deadlineMs(): number | undefined {
     return this.#response?.headersSent === true ? undefined : this.#deadlineMs;
@@ -87,10 +91,11 @@ export class CallContext {
     return sent !== undefined && this.#replaced?.has(sent.spanId) === true;
   }
 
-  /** Ends the deadline and the inherited attempt number when `response` begins. */
+  /** Makes the deadline and the inherited attempt number stop applying once `response` begins. */
   endsWith(response: ResponseState, replaced?: ReplacedAttempts): void {
     this.#replaced = replaced;
-    // A context can outlive its request, so it keeps the response alive only if something depends on it.
+    // A context can outlive its request, so it references the response only if a deadline or an attempt
+    // number depends on the response.
     if (this.#deadlineMs !== undefined || this.attempt > 1) this.#response = response;
   }
 

@@ -9,7 +9,10 @@ import type { UpstreamReport, Verdict } from './core/events.ts';
  */
 export type AttemptResult = Verdict | 'error' | 'timed-out' | 'abandoned';
 
-/** Which events an observer gets. The default is `all`; `instances` omits the ends of attempts and calls. */
+/**
+ * Which events an observer gets. The default is `all`; `instances` omits the events for finished attempts and
+ * calls.
+ */
 export type Detail = 'instances' | 'all';
 
 export interface AttemptEnded {

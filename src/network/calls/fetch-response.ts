@@ -27,7 +27,10 @@ export function toFetchResponse(
   return described(response, { status, statusText, url: href, redirected, type: 'basic' });
 }
 
-/** Sets what only `fetch` itself can set on a Response, on its clones too. */
+/**
+ * Overrides the read-only properties that only `fetch` itself can set, such as `url`, on a Response and on
+ * its clones.
+ */
 function described(response: Response, facts: Partial<Response>): Response {
   const clone = (): Response => described(Response.prototype.clone.call(response), facts);
   for (const [name, value] of Object.entries({ ...facts, clone })) {
@@ -55,7 +58,7 @@ function bodyOf(
     async pull(controller) {
       try {
         const { done, value } = await chunks.next();
-        // Copied, because a byte stream takes over the memory and a Buffer may share it.
+        // The chunk is copied, because a byte stream detaches its ArrayBuffer, which other Buffers may share.
         if (done !== true) return controller.enqueue(new Uint8Array(value));
         controller.close();
         controller.byobRequest?.respond(0);

@@ -99,7 +99,10 @@ function headersOf({ headers }: Request): Record<string, string> {
   };
 }
 
-/** Undefined where the redirect leaves the service: a call goes only to the service that it names. */
+/**
+ * Returns the redirect's target, or undefined if it points outside the service, because a call goes only to
+ * the service that it names.
+ */
 function redirectTarget({ headers, instance }: RawFetchResponse, from: URL): URL | undefined {
   if (typeof headers.location !== 'string') return undefined;
   // Location is decoded again as UTF-8, which servers write, because header values are read as Latin-1.

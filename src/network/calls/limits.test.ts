@@ -14,7 +14,8 @@ it('the limits listed in the calling guide match the code', () => {
   expect(told).toEqual(told.map(([name]) => [name, known[name as string]]));
 });
 
-// The cores import limits.ts, so it must stay pure and cannot import the value itself.
+// The pure state machines import limits.ts, so it cannot import this value from a module that does I/O, and
+// keeps a copy.
 it('the idle timeout of connections is that of all other HTTP clients', () => {
   expect(limits.connectionIdleMs).toBe(connectionIdleMs);
 });

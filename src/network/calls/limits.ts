@@ -10,8 +10,9 @@ export const limits = {
   /** The first attempt and at most two more. */
   attemptsMax: 3,
   /**
-   * A retryable attempt times out after this multiple of the service's p99: no sooner than the minimum (a GC
-   * pause is not a failure), and no later than this share of the call's remaining time.
+   * A retryable attempt times out after this multiple of the service's p99 latency, but no sooner than
+   * `attemptTimeoutMinMs` (a GC pause is not a failure), and no later than `attemptShareMax` of the call's
+   * remaining time.
    */
   attemptTimeoutFactor: 3,
   attemptTimeoutMinMs: 100,
@@ -24,11 +25,14 @@ export const limits = {
   hedgeShare: 0.25,
   /** The samples needed before a latency quantile is used. */
   latencySamplesMin: 20,
-  /** The length of one histogram generation. A latency sample is kept for one to two generations. */
+  /** How often the latency histogram is rotated. A latency sample is kept for one to two of these periods. */
   latencyGenerationMs: 30_000,
   /** How long a computed quantile is cached. */
   quantileKeptMs: 250,
-  /** Retries that one upstream earns per call and per second. A provably unsent request costs none. */
+  /**
+   * The retry tokens added to an upstream service's budget per call, and (next field) per second. Retrying a
+   * request that was provably not sent costs no token.
+   */
   retryBudgetShare: 0.2,
   retryBudgetPerS: 10,
   /**
@@ -43,7 +47,7 @@ export const limits = {
    */
   backoffBaseMs: 10,
   backoffMaxMs: 200,
-  /** Calls that wait while a service is looked up for the first time. */
+  /** The maximum number of calls that wait while a service is looked up for the first time. */
   callsWaitingMax: 1_000,
   /**
    * The time constant with which a measured latency decays, and so stops affecting the choice of an instance.
@@ -54,8 +58,9 @@ export const limits = {
   /** Caps a latency sample, so that a stream that fails after an hour does not record an hour. */
   latencyLearntMaxMs: 10_000,
   /**
-   * The latency penalty for a failure, so that fast failures attract no traffic, and the time constant of its
-   * decay. It is separate from the latency, or one failure would keep an instance idle for most of a minute.
+   * The latency penalty for a failure, so that an instance that fails fast attracts no traffic, and the time
+   * constant of the penalty's decay. It is tracked apart from the measured latency, whose slower decay would
+   * keep an instance idle for most of a minute after one failure.
    */
   failurePenaltyMs: 1_000,
   penaltyDecayMs: 1_000,
@@ -65,10 +70,16 @@ export const limits = {
    */
   penaltyAppetite: 0.9,
   penaltyFeltMs: 5_000,
-  /** After a refused connection an instance is skipped for base x 2^n, up to the cap, if others exist. */
+  /**
+   * After refusing a connection, an instance is skipped for this time, which doubles with each refusal up to
+   * `unreachableMaxMs`. It is skipped only if the service has other instances.
+   */
   unreachableBaseMs: 250,
   unreachableMaxMs: 4_000,
-  /** The first messages of a gRPC stream that are kept, in case the instance refuses the stream. */
+  /**
+   * How many bytes of a gRPC stream's first messages are buffered for a retry, in case the instance refuses
+   * the stream.
+   */
   streamReplayBytesMax: 64 * 1024,
   /** The cap on how long an instance is skipped after it sends Retry-After. */
   retryAfterMaxMs: 10_000,
@@ -90,12 +101,15 @@ export const limits = {
   lateGraceMs: 5,
   /** The Retry-After of a call that is rejected for lack of capacity. */
   tooBusyRetryAfterMs: 1_000,
-  /** The sliding window of an instance's outcomes, and its number of slices. */
+  /**
+   * The length of the sliding window of an instance's successes and failures, and its number of time buckets.
+   */
   outcomesWindowMs: 10_000,
   outcomesSlices: 10,
   /**
-   * An instance is ejected after this many consecutive failures or attempt timeouts, if the chance of that
-   * for an instance as healthy as its peers is below this probability.
+   * An instance is ejected after `failuresInARow` consecutive failures or `silencesInARow` consecutive
+   * attempt timeouts, if the probability of such a run for an instance as healthy as its peers is below
+   * `rowChanceMax`.
    */
   failuresInARow: 5,
   silencesInARow: 3,
@@ -103,8 +117,9 @@ export const limits = {
   ejectAfterFailuresMax: 100,
   rowChanceMax: 1e-6,
   /**
-   * An instance is also ejected if, with enough attempts in the window, its success rate is below this share
-   * and its failure rate exceeds its peers' by this margin and this many standard deviations.
+   * An instance is also ejected if it has at least this many attempts in the window, its success rate is
+   * below `ejectionGoodShare`, and its failure rate exceeds its peers' by `failureDifferenceMin` and by
+   * `failureDeviationsMin` standard deviations.
    */
   ejectionSamplesMin: 20,
   ejectionGoodShare: 0.5,
@@ -116,7 +131,8 @@ export const limits = {
   peersGoodPrior: 3,
   peersBadPrior: 0.5,
   /**
-   * An ejection lasts base x 2^n plus up to 25 % jitter, capped. Each minute without failures lowers n by 1.
+   * An ejection lasts this time x 2^n plus up to 25 % jitter, capped at `ejectionMaxMs`, where n counts the
+   * earlier ejections. Each minute without failures lowers n by 1.
    */
   ejectionBaseMs: 5_000,
   ejectionMaxMs: 300_000,
@@ -128,7 +144,7 @@ export const limits = {
   probePatienceMs: 5_000,
   /** The pause after a probe that was abandoned without a result. */
   probePauseMs: 1_000,
-  /** How many unlisted instances are remembered, in case they come back. */
+  /** How many instances that have left service discovery keep their state, in case they come back. */
   departedKept: 256,
   /** Slow start: the duration of the ramp, and the share of a full load at which a new instance begins. */
   slowStartMs: 5_000,
@@ -144,7 +160,7 @@ export const limits = {
   /** The local zone is not preferred for a while after this many failures, if most calls to it failed. */
   zoneFailuresMin: 10,
   zoneAvoidedMs: 10_000,
-  /** The most skipped instances that the report of one attempt lists. */
+  /** The maximum number of instances skipped by the load balancer that one attempt's event lists. */
   passedOverToldMax: 8,
   /** How many recent load-balancing choices `explain` reports. */
   choicesKept: 8,
@@ -159,7 +175,10 @@ export const limits = {
    * `connectionIdleMs` in foundation/tls.
    */
   connectionIdleMs: 4_000,
-  /** A gRPC connection with this many calls in flight is busy. The last allowed connection may exceed it. */
+  /**
+   * A gRPC connection with this many calls in flight counts as busy, so another connection is opened. At
+   * `grpcConnectionsPerInstanceMax` connections, this number may be exceeded.
+   */
   grpcCallsPerConnection: 16,
   grpcConnectionsPerInstanceMax: 4,
   /**
@@ -167,9 +186,15 @@ export const limits = {
    * in transit. Each resend may hit another such connection.
    */
   closedOnUsMax: 8,
-  /** Below the default deadline of a call, so that there is time left for another instance. */
+  /**
+   * The connect timeout. It is below the default deadline of a call, so that there is time left to try
+   * another instance.
+   */
   connectTimeoutMs: 500,
-  /** Maximum services that one process calls. Their names come from its code, not from its callers. */
+  /**
+   * The maximum number of services that one process calls. Service names come from its code, not from
+   * incoming requests.
+   */
   upstreamsMax: 1_000,
   /**
    * The maximum size of a response body that is buffered or decompressed, unless the call sets
@@ -178,7 +203,10 @@ export const limits = {
   answerBytesMax: 16 * 1024 * 1024,
   /** The maximum size of a response's headers. It is twice the size that the gateway forwards. */
   responseHeaderBytesMax: 64 * 1024,
-  /** Content codings applied to one body. Each one costs a decoder and its window. */
+  /**
+   * The maximum number of content codings (compression layers) on one body. Each needs a decoder and its
+   * window buffer.
+   */
   contentCodingsMax: 5,
   /** Redirects that `fetch` follows, as the Fetch standard has it. */
   redirectsMax: 20,
@@ -189,10 +217,13 @@ export const limits = {
   /** Unread messages of a streamed response before backpressure applies. */
   messagesUnreadMax: 16,
   /**
-   * How many replaced attempts an instance remembers. This is several times the number of requests that it
-   * has in flight.
+   * How many notices of replaced attempts (another attempt of the same call has succeeded) an instance
+   * remembers. This is several times the number of requests that it has in flight.
    */
   replacedAttemptsMax: 10_000,
-  /** How long the notice of a replaced attempt may hold a connection to an instance that hangs. */
+  /**
+   * The timeout for telling an instance that another attempt of a call has succeeded, so that a hung instance
+   * does not hold the connection.
+   */
   replacedNoticeTimeoutMs: 2_000,
 } as const;

@@ -57,7 +57,7 @@ export function checkPolicies(policies: Readonly<Record<string, UpstreamPolicy>>
   }
 }
 
-/** Validates the options of one call in the same way. */
+/** Throws `invalid_argument` if a call's `attemptTimeoutMs` or `responseBytesMax` is out of range. */
 export function checkResponsePreferences({
   attemptTimeoutMs,
   responseBytesMax,

@@ -25,10 +25,10 @@ export interface UpstreamPolicy {
   /** Sends idempotent calls to a second instance when the first takes longer than the service's p95. */
   readonly hedge?: boolean | undefined;
   /**
-   * Routes whose requests may be sent twice, even while the first attempt is still running: a method
-   * and a path whose segments may be `:name`, such as `POST /orders/:id/cancel`. Declared here because the
-   * service handles a repeated request once; a header of the request proves nothing. A final `/*` matches
-   * any rest of the path.
+   * Routes whose requests may be sent twice, even while the first attempt is still running: a method and a
+   * path whose segments may be `:name`, such as `POST /orders/:id/cancel`. They are declared here because
+   * idempotency depends on the service deduplicating requests, which a request header cannot prove. A final
+   * `/*` matches any rest of the path.
    */
   readonly idempotent?: readonly string[] | undefined;
 }

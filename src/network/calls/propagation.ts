@@ -11,8 +11,8 @@ export const attemptHeaderNames: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The attempt headers for gRPC, including gRPC's own names. Over HTTP those pass through, because gRPC-Web
- * needs them.
+ * The per-attempt headers of a gRPC call, including gRPC's own, such as `grpc-timeout`. An HTTP call passes
+ * gRPC's own headers on unchanged, because gRPC-Web needs them.
  */
 export const grpcAttemptHeaderNames: ReadonlySet<string> = new Set([
   ...attemptHeaderNames,

@@ -1,6 +1,9 @@
 import { limits } from './limits.ts';
 
-/** @internal A caller sends PUT to this path, followed by the span id of an attempt that it has replaced. */
+/**
+ * @internal A caller sends PUT to this path, followed by an attempt's span id, to report that another attempt
+ * of the same call has succeeded.
+ */
 export const replacedAttemptsPath = '/_holdfast/replaced';
 
 /**

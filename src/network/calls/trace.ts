@@ -4,7 +4,7 @@ import type { Random } from '../../foundation/host/index.ts';
 export interface TraceContext {
   /** 32 lower-case hex digits, not all zero. */
   readonly traceId: string;
-  /** 16 lower-case hex digits, not all zero: the span that is the parent of what comes next. */
+  /** The id of the span that is the parent of subsequent spans: 16 lower-case hex digits, not all zero. */
   readonly spanId: string;
   readonly sampled: boolean;
   /** The `tracestate` header as it was received. */
@@ -77,8 +77,8 @@ export function newSpanId(random: Random): string {
 }
 
 /**
- * Cuts ids from a batch of random digits, which makes each one cheap. An all-zero id, which is invalid, is as
- * unlikely as a collision.
+ * Takes ids from a pre-generated batch of random digits, which makes each id cheap. An all-zero id, which is
+ * invalid, is as unlikely as a collision.
  */
 class Digits {
   readonly #random: Random;

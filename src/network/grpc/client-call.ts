@@ -21,7 +21,10 @@ export interface CallSink {
 
 /** @internal A call in flight. */
 export interface ClientCall {
-  /** Sends one framed message; false when its reader is behind: wait for `onDrain`. */
+  /**
+   * Sends one framed message. Returns false under backpressure, and the caller should then wait for
+   * `onDrain`.
+   */
   write(frame: Buffer): boolean;
   onDrain(listener: () => void): void;
   /** Stops or resumes `message`: backpressure towards the peer. */

@@ -40,7 +40,8 @@ export function decompress(message: Buffer, encoding: unknown): Buffer {
 }
 
 /**
- * Returns the compression for responses, which is that of the request unless the client does not accept it.
+ * Returns the compression for responses, which is the request's compression unless the client does not accept
+ * it.
  */
 export function responseCompression(headers: Readonly<Record<string, unknown>>): Compression | undefined {
   const { 'grpc-encoding': encoding, 'grpc-accept-encoding': accepted } = headers;

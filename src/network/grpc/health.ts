@@ -2,7 +2,10 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from './gen/health_pb.js';
 import { type GrpcCall, type GrpcService, grpcService } from './service.ts';
 
-/** A server's status for the gRPC health protocol: one switch, whose changes go to all watchers. @internal */
+/**
+ * A server's status for the gRPC health protocol: one serving flag, whose changes are sent to all watchers.
+ * @internal
+ */
 export class HealthSwitch {
   #serving = false;
   #closed = false;

@@ -4,7 +4,10 @@ export const limits = {
   messageBytesMax: 4 * 1024 * 1024,
   /** A smaller message is sent uncompressed. */
   compressedBytesMin: 1024,
-  /** Compressed input that a stream decodes in one turn of the event loop; it can expand a thousandfold. */
+  /**
+   * The maximum compressed bytes that a stream decodes in one turn of the event loop. They can expand a
+   * thousandfold.
+   */
   compressedBytesPerTurn: 16 * 1024,
   /**
    * Bytes of incomplete messages that one server buffers across all calls. A call that exceeds it is refused.
@@ -14,8 +17,8 @@ export const limits = {
   streamsPerConnectionMax: 1_000,
   /**
    * The burst and the per-second rate of cancellations on one connection before they count as an attack
-   * (CVE-2023-44487). It equals the number of calls that a service handles, because all may time out
-   * together.
+   * (CVE-2023-44487). It equals the number of calls that a service handles at once, because all those calls
+   * may time out together.
    */
   streamResetBurst: 4_096,
   streamResetsPerS: 4_096,

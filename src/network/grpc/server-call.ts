@@ -108,7 +108,10 @@ export class ServerCall implements GrpcCall {
     return this.#ended;
   }
 
-  /** Starts the timer for the deadline and, if the call has a single request message, for receiving that. */
+  /**
+   * Starts the timer for the deadline and, if the call has a single request message, for the timeout of
+   * receiving that message.
+   */
   start(hasOneMessage: boolean): void {
     const { clock } = this.#terms;
     const leftMs =
@@ -141,7 +144,7 @@ export class ServerCall implements GrpcCall {
     this.start(false);
   }
 
-  /** Sends the header that goes before the first message. */
+  /** Sends the response headers, which precede the first message. */
   begin(headers?: http2.OutgoingHttpHeaders): void {
     const { stream, compression } = this;
     this.headersSent = true;

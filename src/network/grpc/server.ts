@@ -17,7 +17,10 @@ export interface GrpcServerOptions extends ServerCallOptions {
   readonly isMisdirected?: ((headers: http2.IncomingHttpHeaders) => boolean) | undefined;
   /** Called before each call, except for exempt services. An error rejects the call. */
   readonly admit?: (() => HoldfastError | undefined) | undefined;
-  /** Takes the calls of all other procedures, to pass them on; by default they are refused. */
+  /**
+   * Receives the calls to methods that `services` do not implement, in order to forward them. By default such
+   * calls are refused.
+   */
   readonly forward?: ((call: ServerCall) => void) | undefined;
   /** Whether a call to this path goes to `forward` even though one of `services` implements it. */
   readonly prefersForward?: ((path: string) => boolean) | undefined;
@@ -86,7 +89,8 @@ export class GrpcServer {
     _flags?: number,
     rawHeaders: readonly string[] = [],
   ): void => {
-    // A reset by the caller is an ordinary end of a call; `close` follows and is acted on.
+    // The error is ignored, because a reset by the caller is a normal way to end a call. The `close` event
+    // follows and is handled.
     stream.on('error', () => {});
     const { forward, prefersForward, isMisdirected } = this.#options;
     if (isMisdirected?.(headers)) {

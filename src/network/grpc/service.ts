@@ -17,7 +17,7 @@ export interface GrpcCall {
   /** The method's full name, such as `package.Service/Method`. */
   readonly procedure: string;
   readonly headers: IncomingHttpHeaders;
-  /** Under service identity, the service that made the call. */
+  /** The name of the calling service. Set when services authenticate each other with mTLS certificates. */
   readonly caller?: string | undefined;
   /** The deadline from `grpc-timeout`, on the server's monotonic clock. */
   readonly deadlineMs: number | undefined;

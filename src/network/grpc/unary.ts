@@ -44,7 +44,7 @@ export function serveUnary(
   bytes: Buffer,
   call: ServerCall,
 ): void {
-  // The call may have ended while it waited for its turn.
+  // The call may have ended while it was queued.
   if (call.ended) return;
   const reply = (result: unknown): void => {
     const { output } = method;

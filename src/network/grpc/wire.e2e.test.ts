@@ -31,7 +31,8 @@ describe('wire', () => {
     let seen: Buffer[] = [];
     for (let at = 0; at < bytes.length; at += 64) seen = reader.push(bytes.subarray(at, at + 64));
     expect(seen.map(({ length }) => length)).toEqual([limits.messageBytesMax]);
-    // With a copy for each chunk these are 65,536 x 2 MiB, which takes over 10 s.
+    // Copying the partial message for each chunk would mean 65,536 copies of 2 MiB on average, which takes
+    // over 10 s.
     expect(performance.now() - startedMs).toBeLessThan(3_000);
   });
 

@@ -148,8 +148,8 @@ export class ChunkReader {
 const semicolon = 0x3b;
 
 /**
- * Names with optional values (RFC 9112, 7.1.1), without white space. They are not read here, but they may be
- * forwarded to parsers that reject white space.
+ * Matches chunk extensions: names with optional values (RFC 9112, 7.1.1), without white space. Extensions are
+ * not interpreted here, but they may be forwarded to parsers that reject white space.
  */
 const extensions = (() => {
   const token = "[\\w!#$%&'*+.^`|~-]+";

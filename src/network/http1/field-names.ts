@@ -40,7 +40,10 @@ export interface KnownHeader {
   readonly code: number;
 }
 
-/** Recognises the relevant headers without allocating a string for each name, since most are irrelevant. */
+/**
+ * Recognises known header names without allocating a string for each name, since most headers need no special
+ * handling.
+ */
 export class HeaderNameMatcher {
   readonly #byLength: (readonly KnownHeader[] | undefined)[] = [];
   /** Matches every name that starts with this prefix. */

@@ -38,8 +38,8 @@ export function isChunked(head: HttpHeadParser, index: number): boolean {
 export const connectionOptionBits = { close: 1, keepAlive: 2, upgrade: 4 } as const;
 
 /**
- * Parses one Connection header, and marks the headers that it names as hop-by-hop. Headers with a meaning
- * here, such as Host, cannot be removed that way.
+ * Parses one Connection header, and marks the headers that it names as hop-by-hop. Headers that this parser
+ * interprets, such as Host, cannot be removed that way.
  */
 export function parseConnectionHeader(head: HttpHeadParser, value: string): number {
   if (value === 'keep-alive') return connectionOptionBits.keepAlive;

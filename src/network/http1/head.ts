@@ -187,7 +187,8 @@ export class HttpHeadParser {
     let next = this.#phase;
     let place = this.fieldCount * stride;
     let at = from;
-    // The phases are in wire order, so a complete head falls through them without a dispatch.
+    // The parser's phases are tested in wire order, so a complete head runs through them in sequence, without
+    // a `switch`.
     while (at < stop) {
       if (next === phase.line) {
         at = skip(bytes, at, stop, this.#lineClass);

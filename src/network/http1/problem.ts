@@ -1,6 +1,6 @@
 /** Why a message cannot be parsed. The rest of its connection is ambiguous, so it must be closed. */
 export interface ParseProblem {
-  /** The status for such a request. An invalid response always becomes a 502. */
+  /** The response status if the invalid message is a request. An invalid response always becomes a 502. */
   readonly status: 400 | 405 | 408 | 413 | 414 | 431 | 505;
   /** A description of the problem in one sentence. */
   readonly message: string;

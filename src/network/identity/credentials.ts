@@ -12,7 +12,10 @@ export interface CredentialsOptions {
   readonly service: string;
   readonly gateways: Pick<Gateways, 'keyOf'>;
   readonly clock: Clock;
-  /** Set this to also accept bearer tokens that are sent directly. Revocations do not apply to those. */
+  /**
+   * Set this to also accept bearer tokens that clients send directly, without a gateway. Revocations do not
+   * apply to such tokens.
+   */
   readonly tokens?:
     | { readonly issuer: string; readonly audience: string; readonly keys: () => Promise<PublicKeys> }
     | undefined;

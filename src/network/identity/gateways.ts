@@ -69,8 +69,8 @@ export class Gateways {
   }
 
   /**
-   * Finds the key of a signed identity. The key may not be known yet, because a gateway starts forwarding
-   * requests slightly before it is listed.
+   * Finds the public key for a signed identity token. The key may not be known yet, because a gateway starts
+   * forwarding requests slightly before the registry lists it.
    */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
     for (let attempt = 1; ; attempt++) {
@@ -119,8 +119,8 @@ export class Gateways {
     const isGateway = this.#hosts.has(peer) || localPeerOf(socket)?.caller === 'gateway';
     const forwarded = isGateway ? [headers['x-forwarded-for']].flat().join() : '';
     const hops = forwarded.split(',').map((address) => address.trim());
-    // The last hop is the gateway's peer. If others precede it, it is a trusted proxy, and the client is the
-    // hop before it.
+    // The last address is the peer that connected to the gateway. If other addresses precede it, that peer is
+    // a trusted proxy, and the client is the address before it.
     return addressKey(hops.at(-2) || hops.at(-1) || peer);
   }
 

@@ -5,8 +5,8 @@ export interface SigningKeyAge {
 }
 
 /**
- * Orders the published keys with the signing key first. That is the newest one that verifiers have had time
- * to fetch, or else the oldest.
+ * Orders the published keys with the signing key first. The signing key is the newest key that verifiers have
+ * had time to fetch, or else the oldest key.
  */
 export function sortKeysSigningKeyFirst<Key extends SigningKeyAge>(
   keys: readonly Key[],
@@ -29,7 +29,10 @@ export function isKeyRotationDue(keys: readonly SigningKeyAge[], nowMs: number):
   return newestMs + limits.keyRotationMs <= nowMs;
 }
 
-/** Keys created before this had stopped signing two token lifetimes ago, so their tokens have expired. */
+/**
+ * Returns the creation time before which keys may be deleted. Those keys stopped signing at least two token
+ * lifetimes ago, so their tokens have expired.
+ */
 export function keyRetentionCutoffMs(
   keys: readonly SigningKeyAge[],
   nowMs: number,

@@ -14,7 +14,10 @@ export class KeySource {
   #find: JWTVerifyGetKey | undefined;
   #fetching: Promise<void> | undefined;
   #fetchedAtMs = Number.NEGATIVE_INFINITY;
-  /** When each unknown key caused a fetch. Any client can send one, so those fetches are rate-limited. */
+  /**
+   * When each unknown key id last caused a fetch. Any client can send a token with an unknown key id, so
+   * those fetches are rate-limited.
+   */
   readonly #missedAtMs = new Map<string | undefined, number>();
   /** Why the latest fetch failed, if it did. */
   #failure: unknown;
@@ -35,8 +38,8 @@ export class KeySource {
       if (find !== undefined) return await find(header, token);
     } catch (error) {
       if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
-      // Waits for a fetch in flight, and may then fetch again, because that one may have begun before the key
-      // was published.
+      // Waits for a fetch in flight, and may then fetch again, because the earlier fetch may have begun
+      // before the key was published.
       await this.#fetching;
       if (!isDue && !(await this.#has(header, token)) && this.#mayFetchFor(header.kid))
         void this.#refresh();
@@ -58,7 +61,7 @@ export class KeySource {
 
   /**
    * Rate-limits fetches for an unknown key. Each key counts separately, so that stale tokens of a retired key
-   * do not lock out those of a new one.
+   * do not lock out tokens signed with a new key.
    */
   #mayFetchFor(kid: string | undefined): boolean {
     const nowMs = this.#clock.nowMs();

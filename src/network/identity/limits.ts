@@ -14,7 +14,7 @@ export const limits = {
   revocationsKept: 65_536,
   /** Minimum interval between fetches for an unknown key. Keys are also refreshed periodically. */
   keysRetryMs: 5_000,
-  /** Distinct unknown keys that may each cause a fetch in that interval. */
+  /** The maximum number of distinct unknown keys that may each cause a fetch within `keysRetryMs`. */
   unknownKeysMax: 8,
   keysKeptMs: 10 * 60_000,
   /** Lifetime of the identity token that a gateway signs for a service. It is renewed before it expires. */
@@ -33,7 +33,10 @@ export const limits = {
   argon2: { memoryKib: 19_456, passes: 2, parallelism: 1 },
   hashBytes: 32,
   saltBytes: 16,
-  /** Passwords being hashed or waiting for it; one more is refused with Retry-After. */
+  /**
+   * The maximum number of passwords being hashed or queued for hashing. Further requests are refused with
+   * Retry-After.
+   */
   hashesPendingMax: 32,
 
   /** How long a key is used for signing, and how long before that it is published. */

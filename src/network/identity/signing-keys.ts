@@ -58,7 +58,10 @@ export class SigningKeys {
     return must(this.#issuer, 'an issuer once it is open').issue(content);
   }
 
-  /** Loads the keys of other instances, and makes the next one when it is due. Call it every minute. */
+  /**
+   * Loads the keys that other instances have created, and creates the next key when rotation is due. Call it
+   * every minute.
+   */
   async refresh(): Promise<void> {
     const nowMs = Math.round(this.#clock.wallMs());
     let stored = await this.#storedIn(this.#database);

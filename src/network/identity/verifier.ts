@@ -17,11 +17,11 @@ export interface Identity {
 export interface VerifierOptions {
   readonly issuer: string;
   /**
-   * The required `aud` claim. With `false` a token must have none, because one that has it is meant for
-   * another service.
+   * The required `aud` claim. With `false` a token must have no `aud`, because a token with that claim is
+   * meant for another service.
    */
   readonly audience: string | false;
-  /** If given, the token's `azp`, or without one its `client_id`, must be among them. */
+  /** If given, the token's `azp` claim, or its `client_id` if it has no `azp`, must be in this list. */
   readonly authorizedParties?: readonly string[] | undefined;
   readonly keys: Pick<KeySource, 'keyOf'>;
   readonly clock: Clock;
@@ -30,7 +30,8 @@ export interface VerifierOptions {
 }
 
 /**
- * Only asymmetric signatures are accepted: with `none` or a shared secret, others than the issuer could sign.
+ * Only asymmetric signatures are accepted: with `none` or a shared secret, parties other than the issuer
+ * could sign tokens.
  */
 const algorithms = [
   'EdDSA',

@@ -32,7 +32,7 @@ export interface FrameChannelListener {
 
 /**
  * A connection as a two-way stream of frames. Frames queued in one event-loop turn are sent in one write at
- * its end, and stay here while the connection's queue is full. Invariant: the user gets no callback after
+ * its end, and stay here while the connection's queue is full. Invariant: the listener gets no callback after
  * `broke`, `finish` or `destroy`.
  */
 export class FrameChannel implements ConnectionHandlers {
@@ -261,7 +261,10 @@ export class FrameChannel implements ConnectionHandlers {
     this.user.broke(reason);
   }
 
-  /** Reported asynchronously, because the user may be in the middle of a call. */
+  /**
+   * Reports the overflow asynchronously, so that the listener is not re-entered while it is calling this
+   * channel.
+   */
   #overflow(): void {
     if (this.#overflows) return;
     this.#overflows = true;
@@ -281,8 +284,8 @@ export class FrameChannel implements ConnectionHandlers {
   }
 
   /**
-   * Returns the injected fault that applies here. The host already delays a dialled connection under the same
-   * address, so for those only a drop is applied again, which is harmless.
+   * Returns the injected network fault for this connection. The host already applies delays to outgoing
+   * connections, so for those only a drop fault is returned, which is harmless to apply twice.
    */
   #disturbance(): Disturbance | undefined {
     if (!this.#host.faults.any || this.#address === undefined) return undefined;

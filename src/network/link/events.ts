@@ -15,7 +15,7 @@ export type LinkEvent =
       readonly proved: boolean;
       readonly number: number;
     }
-  /** The link just reported is unauthenticated, because neither side has a cluster key. */
+  /** The link that has just come up is unauthenticated, because neither side has a cluster key. */
   | { readonly type: 'unproved'; readonly address: string }
   | { readonly type: 'down'; readonly address: string; readonly reason: DownReason }
   /**

@@ -80,8 +80,8 @@ export class HandshakeTable {
   }
 
   /**
-   * Evicts one pending connection for a new one: the oldest without a hello, or else the oldest. Idle
-   * unauthenticated connections therefore cannot lock a peer out.
+   * Evicts a pending connection to make room for a new one: the oldest that has sent no hello frame, or else
+   * the oldest of all. Idle unauthenticated connections therefore cannot lock a peer out.
    */
   #evictOne(): void {
     const accepted = [...this.#accepted];

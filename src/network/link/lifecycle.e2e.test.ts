@@ -169,7 +169,7 @@ describe.each(linkFixtures)('a second connection: %s', (_name, make: () => LinkF
     const { host } = stage.place(1);
     const first = new MisbehavingPeer(host, a, '0:1');
     await stage.until(() => first.settled && a.log.length === 1, 'it is up');
-    // The second connection is adopted with the same number as the first.
+    // The peer chooses the second connection as the link, with the same connection number as the first.
     const second = new MisbehavingPeer(host, a, '0:1');
     await stage.until(() => second.closed, 'it is dropped');
     expect([first.closed, a.log]).toEqual([false, ['up session of 0:1']]);

@@ -67,9 +67,9 @@ export const limits = {
   streamWindowBytes: 256 * 1024,
   /** The size of one stream frame. A message waits behind at most this much of each stream. */
   streamFrameBytesMax: 64 * 1024,
-  /** Bytes of all streams together in one flush. */
+  /** The maximum bytes that all streams together send in one flush. */
   streamFlushBytesMax: 256 * 1024,
-  /** Input that an injected fault may hold back before reading pauses. */
+  /** The maximum bytes of input that an injected network fault may hold back before reading pauses. */
   heldBytesMax: 1024 * 1024,
 } as const;
 

@@ -3,8 +3,8 @@ import type { PeerIdentity } from './core/handshake-events.ts';
 
 /**
  * The connection to one other process of the cluster, across reconnects. Callbacks are never re-entrant. The
- * receiver may keep a delivered payload, but should copy one that it keeps for long, because it may share
- * memory with other payloads of the same chunk.
+ * receiver may keep a delivered payload, but should copy a payload that it keeps for long, because it may
+ * share memory with other payloads of the same socket read.
  */
 export interface Link {
   /** The peer's `host:port`, which is also its identity. */
@@ -54,9 +54,9 @@ export interface Peer extends Omit<PeerIdentity, 'streamWindowBytes'> {
 
 export interface DownReason {
   /**
-   * closed: on purpose, by either side; lost: the connection broke, or the peer's process ended; dead:
-   * nothing was heard for `deadMs`; replaced: a newer connection to the same peer took its place; garbage:
-   * the peer broke the protocol; overflow: it left too much unread.
+   * `closed`: either side closed the link on purpose. `lost`: the connection broke, or the peer's process
+   * ended. `dead`: nothing was received for `deadMs`. `replaced`: a newer connection to the same peer took
+   * its place. `garbage`: the peer violated the protocol. `overflow`: the peer left too much data unread.
    */
   readonly kind: 'closed' | 'lost' | 'dead' | 'replaced' | 'garbage' | 'overflow';
   /** A human-readable description. */
@@ -65,9 +65,12 @@ export interface DownReason {
 
 export type RequestOutcome =
   | { readonly kind: 'answered'; readonly payload: Uint8Array }
-  /** The peer refused it: its handler did, it has no handler, or it has too many requests. */
+  /**
+   * The peer refused the request: its handler refused it, it has no handler, or it has too many pending
+   * requests.
+   */
   | { readonly kind: 'refused'; readonly reason: string }
-  /** It was not sent, because too many requests are in flight or the queue is full. */
+  /** The request was not sent, because too many requests are in flight or the queue is full. */
   | { readonly kind: 'busy' }
   /** No response arrived in time. The request may have been delivered. */
   | { readonly kind: 'timeout' }
@@ -117,7 +120,7 @@ export interface LinkListener {
   /** Called exactly once for each `up`, after the link's requests and streams have ended. */
   down(link: Link, reason: DownReason): void;
   silent?(link: Link): void;
-  /** A silent peer is heard again, on the same connection. */
+  /** Called when data arrives again from a peer that had gone silent, on the same connection. */
   heard?(link: Link, silentMs: number): void;
   /**
    * This process was paused (stopped or swapped out) for this long, or up to `heartbeatMs` longer, so its
@@ -131,7 +134,10 @@ export interface LinkListener {
    * this handler every request is refused.
    */
   request?(link: Link, kind: number, payload: Uint8Array, reply: Reply): void;
-  /** A stream the peer opens; undefined refuses it. Without it every stream is refused. */
+  /**
+   * Handles a stream that the peer opens. Returning undefined refuses the stream. Without this handler every
+   * stream is refused.
+   */
   stream?(link: Link, kind: number, payload: Uint8Array, stream: LinkStream): StreamHandlers | undefined;
   /** Called after `send` has returned false, once the queue has capacity again. */
   drained?(link: Link): void;

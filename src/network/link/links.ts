@@ -34,7 +34,7 @@ export interface LinksOptions {
   readonly listener: LinkListener;
   readonly limits?: Partial<LinkLimits> | undefined;
   readonly observe?: Observe<LinkEvent> | undefined;
-  /** The supported protocol versions. Only tests override those of wire.ts. */
+  /** The supported protocol versions. Only tests override the defaults from wire.ts. */
   readonly versions?: { readonly min: number; readonly max: number } | undefined;
 }
 
@@ -119,7 +119,7 @@ export class Links {
     return this.#handshakes.accept(connection);
   }
 
-  /** Returns the links that are up or wanted. */
+  /** Returns the links that are up, or that this process keeps trying to connect. */
   links(): Iterable<Link> {
     return [...this.#links.values()].filter((link) => !link.closed);
   }

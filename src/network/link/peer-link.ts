@@ -29,15 +29,15 @@ export interface PeerLinkOptions {
   readonly observe: Observe<LinkEvent>;
   readonly heartbeatTimer: HeartbeatTimer;
   readonly dial: () => PendingConnection;
-  /** Called when the link is down and no longer wanted. */
+  /** Called when the link is down and will not be reconnected. */
   readonly onForgotten: (link: PeerLink) => void;
 }
 
 const replaced: DownReason = { kind: 'replaced', message: 'A newer connection took its place.' };
 
 /**
- * The state for one peer: the session while the link is up, and the dialler that reconnects while it is
- * wanted. Invariants: there is at most one session at a time; `up` and `down` alternate.
+ * The state for one peer: the session while the link is up, and the dialler that reconnects until the link is
+ * closed. Invariants: there is at most one session at a time; `up` and `down` alternate.
  */
 export class PeerLink implements Link {
   readonly address: string;
@@ -118,7 +118,7 @@ export class PeerLink implements Link {
     this.#closed = true;
     this.#step({ type: 'want', wanted: false });
     this.#session?.close();
-    // Callbacks are deferred, because the user may be in the middle of a call.
+    // Callbacks are deferred, so that the code that is calling `close` is not re-entered.
     this.#options.clock.setTimer(0, () => {
       this.#end({ kind: 'closed', message: 'The link was closed here.' });
       this.#options.onForgotten(this);
@@ -131,7 +131,8 @@ export class PeerLink implements Link {
     this.#session?.drop(replaced);
     this.#end(replaced);
     if (this.#closed) {
-      // The user has just closed the link, perhaps in the callback that reported its replacement.
+      // The link's owner has just closed it, perhaps in the callback that reported the replacement of its
+      // connection.
       channel.out.frame(frameType.close);
       channel.finish();
       return;

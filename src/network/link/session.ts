@@ -28,7 +28,10 @@ export interface LinkSessionOptions {
   readonly limits: LinkLimits;
   readonly peer: PeerIdentity;
   readonly observe: Observe<LinkEvent>;
-  /** Called when the session breaks. `settle` follows. */
+  /**
+   * Called when the session breaks. The owner must then call `settle` to end the session's requests and
+   * streams.
+   */
   readonly onBroken: (reason: DownReason) => void;
 }
 

@@ -12,7 +12,7 @@ export interface StreamMultiplexerHooks {
   reset(id: number, reason: string): void;
   /** Called when the stream has finished, before its `closed` callback. */
   over(stream: MultiplexedLinkStream): void;
-  /** Defers the stream's `closed` callback, because its user is in the middle of a call. */
+  /** Defers the stream's `closed` callback, so that the code that is calling the stream is not re-entered. */
   closeLater(stream: MultiplexedLinkStream, reason: string): void;
 }
 

@@ -107,7 +107,7 @@ class LinkSwarm implements Subject {
     });
   }
 
-  /** Injects random network faults by peer address, as a drill does. */
+  /** Injects random network faults by peer address, as `holdfast drill` does. */
   #drill(): void {
     const { prng } = this.#simulation;
     this.#simulation.after(5000 * prng.fraction(), () => {

@@ -27,7 +27,9 @@ const golden = {
     `00000037 1b 00 0000 00000000 ${'30'.repeat(55)}`,
   ],
   hello: `0001 0002 01 ${'aa'.repeat(32)} 00040000 0e 3132372e302e302e313a38303930 01 73 0003 010203`,
-  /** The HMAC input of a dialler's proof, with adoption number 7 and hellos of 3 and 2 bytes. */
+  /**
+   * The HMAC input of the dialling side's proof, with connection number 7 and hello frames of 3 and 2 bytes.
+   */
   transcript: '686f6c6466617374206c696e6b20310a 01 00000001 00000007 00000003 616263 7879',
   adoption: '00000000 03 00 0000 00000009',
   refusal: '00000003 04 00 0008 00000000 6e6f21',

@@ -30,7 +30,10 @@ export const frameType = {
    * choice (see `core/contest.ts`).
    */
   adopt: 3,
-  /** Ends a handshake. kind: a `connectionRefusalCodes`; payload: why, as text. */
+  /**
+   * Refuses the connection and ends the handshake. Its kind is one of `connectionRefusalCodes`, and its
+   * payload is the reason as text.
+   */
   refuse: 4,
 
   heartbeat: 16,
@@ -38,13 +41,13 @@ export const frameType = {
   request: 18,
   /** The response to a request. Its id is that of the request, as in a `rejection`. */
   answer: 19,
-  /** payload: why, as text. */
+  /** Refuses a request. Its payload is the reason as text. */
   rejection: 20,
   /** Opens a stream. Its id is odd if the dialling side opens it, and even if the accepting side does. */
   streamOpen: 21,
   streamData: 22,
   streamEnd: 23,
-  /** payload: why, as text. */
+  /** Resets a stream. Its payload is the reason as text. */
   streamReset: 24,
   /** Grants flow-control credit. Its payload is the number of additional bytes that may be sent, as a u32. */
   credit: 25,

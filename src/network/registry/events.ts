@@ -12,7 +12,8 @@ export type AnnouncerReport =
       readonly service: string;
       readonly id: string;
       /**
-       * True if the instance had been registered there before, and lost contact with the registry in between.
+       * True if the instance had been registered with this registry before, and lost contact with it in
+       * between.
        */
       readonly again: boolean;
     }
@@ -26,7 +27,7 @@ export type AnnouncerReport =
     }
   /** The registry has another cluster key. `why` gives the remedy. The client retries occasionally. */
   | { readonly type: 'key-refused'; readonly registry: string; readonly why: string }
-  /** Another process announces the same id, or an operator removed this one. */
+  /** Another process has registered under the same instance id, or an operator removed this instance. */
   | {
       readonly type: 'superseded';
       readonly registry: string;

@@ -7,8 +7,8 @@ export interface Registered {
 }
 
 /**
- * The bytes that an instance adds to a snapshot: its JSON and a comma. Every state counts as the longest, so
- * a full list never prevents an instance from reporting that it is draining.
+ * The bytes that an instance adds to a snapshot: its JSON and a comma. Its state is counted at the length of
+ * the longest state name, so a full list never prevents an instance from reporting that it is draining.
  */
 export function instanceSnapshotSizeBytes(service: string, instance: Instance): number {
   return Buffer.byteLength(JSON.stringify({ service, ...instance, state: 'starting' })) + 1;

@@ -34,7 +34,10 @@ export const limits = {
   instancesMax: 10_000,
   /** The maximum size of one instance as JSON. The largest valid metadata fits, if it is plain text. */
   instanceBytesMax: 12 * 1024,
-  /** All listed instances as JSON. Beyond that none is added, so that any client can read a snapshot. */
+  /**
+   * The size limit of all listed instances as JSON. Beyond it no instance is added, so that any client can
+   * read a snapshot.
+   */
   listBytesMax: 8 * 1024 * 1024,
   /**
    * The minimum number of changes kept for watchers that resume; up to twice as many are kept between trims.
@@ -96,15 +99,18 @@ export const limits = {
   requestTimeoutMs: 1_000,
   /** Timeout of deregistration during a drain, including retries. */
   withdrawMs: 1_000,
-  /** The backoff doubles from the minimum up to the maximum, with jitter in its upper half. */
+  /**
+   * The backoff ceiling doubles from the minimum up to the maximum. The actual delay is random, between half
+   * of the ceiling and the ceiling.
+   */
   backoffMinMs: 100,
   backoffMaxMs: 2_000,
   /** Delay after a response that a quick retry will not change: key refused, superseded, rejected. */
   refusedRetryMs: 2_000,
 
   /**
-   * The maximum number of instances that are probed instead of renewing a lease. Each step of the core scans
-   * them all.
+   * The maximum number of instances that the registry health-checks because they do not renew a lease. Each
+   * step of the probing state machine scans them all.
    */
   enrolmentsMax: 1_000,
   /** Maximum delay between a response and the next probe. Jitter shortens it by up to `probeSpread`. */
@@ -150,7 +156,10 @@ export const limits = {
   storeReplyCharsMax: 200,
   storePrefixCharsMax: 128,
 
-  /** One line and one event of a watch stream. A snapshot of listBytesMax fits, with room to spare. */
+  /**
+   * The size limit of one line, and of one event, of a watch stream. A snapshot of `listBytesMax` fits, with
+   * room to spare.
+   */
   sseLineCharsMax: 16 * 1024 * 1024,
   answerBytesMax: 64 * 1024,
 } as const;

@@ -48,7 +48,9 @@ export const putBody = z.object({
   ...instanceFields,
   weight: instanceFields.weight.default(1),
   leaseMs: z.int().min(limits.leaseMsMin).max(limits.leaseMsMax).default(limits.leaseMs),
-  /** Numbers the puts of one incarnation, so that a reordered older put is ignored. */
+  /**
+   * The sequence number of this PUT within one run of the process, so that a reordered older PUT is ignored.
+   */
   sequence: z.int().min(0).optional(),
 });
 export type PutInstanceBody = z.input<typeof putBody>;

@@ -5,12 +5,12 @@ import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/
 
 /** A request to one of Holdfast's own processes. */
 export interface ControlRequest {
-  /** This machine by default. */
+  /** The host to connect to; this machine by default. */
   readonly host?: string | undefined;
   readonly port: number;
   readonly key: string;
   readonly path: string;
-  /** POST with a body, else GET. */
+  /** The HTTP method. By default it is POST if there is a body, and GET otherwise. */
   readonly method?: string | undefined;
   readonly body?: unknown;
   readonly waitMs: number;

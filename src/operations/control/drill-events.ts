@@ -11,7 +11,7 @@ export type DrillEvent = { readonly atMs: number } & (
   | { readonly type: 'phase'; readonly phase: DrillPhase }
   /** A fault was injected or removed. The text is one sentence. */
   | { readonly type: 'broken' | 'healed'; readonly text: string }
-  /** No samples are sent during the checks. */
+  /** A sample of client statistics. No samples are sent while the drill runs its final checks. */
   | ({ readonly type: 'figures' } & DrillClientStatsSample)
   | { readonly type: 'verdict'; readonly report: DrillReport }
   /**

@@ -17,7 +17,7 @@ export interface ClusterAddresses {
   readonly key: string;
 }
 
-/** The coordinator is a thread of the gateway, but registers under its own name. */
+/** The transaction coordinator is a thread of the gateway, but registers under its own name. */
 const coordinator = 'gateway-coordinator';
 const waitMs = 3_000;
 

@@ -82,7 +82,7 @@ export type ProcessAction = (typeof processActions)[number];
 
 export interface ControlActionRequest {
   readonly action: ProcessAction;
-  /** Services or instances. */
+  /** The names of the services or instances that the action applies to. */
   readonly names: readonly string[];
 }
 
@@ -91,7 +91,10 @@ export interface ControlActionResult {
   readonly ok: boolean;
   /** The result in one sentence. */
   readonly text: string;
-  /** The command that undoes the action or removes its obstacle: `npx holdfast resume echo-a-1`. */
+  /**
+   * The command that undoes the action, or that removes whatever prevented it: `npx holdfast resume
+   * echo-a-1`.
+   */
   readonly undo?: string | undefined;
 }
 

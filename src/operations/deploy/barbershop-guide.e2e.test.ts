@@ -7,7 +7,7 @@ import { PersistentBashSession, readGuideShellSteps } from './testing/shell-guid
 
 const cli = path.resolve(import.meta.dirname, '../../cli/bin.mjs');
 
-/** The barbershop alone, on free ports. */
+/** Returns a config that runs only the barbershop example system, on free ports. */
 function configText(gatewayPort) {
   const anyPort = { port: 0 };
   const services = { authen: anyPort, chat: anyPort, booking: anyPort, analytics: anyPort };

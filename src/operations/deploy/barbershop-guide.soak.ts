@@ -1,4 +1,5 @@
-// The barbershop guide on the repository's compose.yaml. See testing/bridge/bridge.ts for what it needs.
+// Tests the barbershop guide against the repository's compose.yaml. See testing/bridge/bridge.ts for the
+// prerequisites.
 
 import { expect, it, onTestFinished } from 'vitest';
 import { FakeDockerHost } from './testing/bridge/bridge.ts';
@@ -16,7 +17,8 @@ it('the barbershop guide works as written under Compose', async () => {
     ({ heading }) => heading !== 'Start with `up`',
   );
 
-  // The other three systems only lengthen the start. The bridge runs the working tree, and builds no image.
+  // The other three example systems would only slow the start. The fake Docker host runs the working tree,
+  // and builds no image.
   await bridge.holdfast(['render', 'compose', 'barbershop']);
   const started = await terminal.run(`${start.script.replace(' --build', '')}echo "exit code $?"`);
   expect(started).toContain('exit code 0');

@@ -1,5 +1,6 @@
-// The repository's compose.yaml on a bridge with DNS, under load, with the procedures of the manual.
-// See testing/bridge/bridge.ts for what it needs. The tests of a stack build on each other.
+// Tests the repository's compose.yaml on a bridge network with DNS, under load, with the operating procedures
+// of the manual. See testing/bridge/bridge.ts for the prerequisites. The tests of one Compose stack build on
+// each other.
 
 import { randomInt } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -25,7 +26,7 @@ const sql = (node: string, query: string) =>
 const redis = (command: string) =>
   exec('redis-1', `REDISCLI_AUTH=$(cat /secrets/redis-password) redis-cli ${command}`);
 
-/** The stand-in engine's status of a running container is its health and its address. */
+/** The fake Docker Engine reports a running container's status as its health and its address. */
 async function statuses(): Promise<Record<string, string>> {
   const lines = (await compose('ps', '--format', '{{.Service}}={{.Status}}')).trim().split('\n');
   return Object.fromEntries(lines.map((line) => line.split('=')));

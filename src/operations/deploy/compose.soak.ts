@@ -28,7 +28,7 @@ const sql = (node: string, query: string) =>
 const redis = 'REDISCLI_AUTH=$(cat /secrets/redis-password) redis-cli';
 const visit = () => new ExampleSystemsClient(`${addresses.gateway}:8000`);
 
-/** In place of a bridge and its DNS, every container gets a loopback address and a hosts file. */
+/** In place of a bridge network and its DNS, every container gets a loopback address and a hosts file. */
 function place(): void {
   addresses = Object.fromEntries(services.map(([name], index) => [name, `127.26.1.${index + 2}`]));
   const hosts = JSON.stringify(Object.entries(addresses).map(([name, address]) => `${name}:${address}`));

@@ -160,7 +160,8 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
   const inConsole = (...args: string[]) =>
     podman.run('exec', `${podOf('console')}-console`, 'holdfast', ...args);
   const count = async () => JSON.parse(await inConsole('ps', '--json')).length;
-  // One of the two registries is listed, and the console is not.
+  // `ps` lists only one of the two registries and omits the console, so it has two rows fewer than there are
+  // pods.
   await expect.poll(count, { timeout: 180_000, interval: 5_000 }).toBe(pods.length - 2);
   await visit.leaveTraces();
   await visit.findTraces();
@@ -171,7 +172,8 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
   await podman.run('pod', 'rm', '-f', 'kvs-2');
   addresses['kvs-2'] = '127.26.9.200';
   await play(pods.filter(({ metadata }) => metadata.name === 'kvs-2'));
-  // 202 would mean fewer than three copies. The gateway spreads the writes over the replicas.
+  // Status 202 would mean that a write reached fewer than three replicas. The gateway spreads the writes over
+  // the replicas.
   const write = async (n: number) =>
     (await visit.ask('PUT', `/kvs-service/kvs/moved-${n}`, { value: n, copies: 3 })).status;
   await expect

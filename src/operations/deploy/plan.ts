@@ -37,8 +37,8 @@ export function possibleSqliteUsers({ processes }: Topology): ProcessSpec[] {
 }
 
 /**
- * Plans a deployment. `onSqlite` names those of `possibleSqliteUsers` that declare a database. Throws
- * `failed_precondition`, with one line for each service that cannot run on several machines.
+ * Plans a deployment. `onSqlite` names the services from `possibleSqliteUsers` that declare a database.
+ * Throws `failed_precondition`, with one line for each service that cannot run on several machines.
  */
 export function planDeployment(
   topology: Topology,

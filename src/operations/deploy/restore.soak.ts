@@ -1,5 +1,5 @@
-// `backup --compose` and `restore --compose` when they are killed or refused, on kvs alone. See
-// testing/bridge/bridge.ts for what it needs. The tests build on each other.
+// Tests `backup --compose` and `restore --compose` when they are killed or refused, with only the kvs example
+// system. See testing/bridge/bridge.ts for the prerequisites. The tests build on each other.
 
 import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';

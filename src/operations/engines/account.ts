@@ -13,9 +13,9 @@ export interface DatabaseOsAccount {
 }
 
 /**
- * Root switches to the user `postgres`, or else `nobody`. If that user cannot reach one of the paths, as
- * under /root, the programs only appear to be that user, in a user namespace. Throws `failed_precondition`
- * if that is not possible either.
+ * When run as root, chooses the user `postgres`, or else `nobody`. If that user cannot access one of the
+ * paths, as under /root, the programs run in a user namespace that maps root to that user. Throws
+ * `failed_precondition` if that is not possible either.
  */
 export function chooseDatabaseOsAccount(paths: readonly string[]): DatabaseOsAccount {
   if (process.getuid?.() !== 0) return { prefix: [] };

@@ -5,8 +5,8 @@ import { limits } from './limits.ts';
 import type { DatabaseNodeRunnerConfig, DatabaseNodeSpec } from './node.ts';
 
 /**
- * The store in which Patroni elects the primary. One member is enough on one machine. Patroni's built-in Raft
- * would save this process, but a member of it can fail for good after a restart.
+ * The etcd node through which Patroni elects the primary. One member is enough on one machine. Patroni's
+ * built-in Raft would make etcd unnecessary, but a Raft member can fail permanently after a restart.
  */
 export function etcdNode(
   { programs }: DatabaseNodeRunnerConfig,

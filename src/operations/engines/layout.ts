@@ -9,7 +9,7 @@ import { limits } from './limits.ts';
 
 export const loopback = '127.0.0.1';
 
-/** An engine, or the store that PostgreSQL's failover depends on. */
+/** A database (PostgreSQL or Redis), or etcd, which PostgreSQL's failover depends on. */
 export type DatabaseNodeKind = EngineName | 'etcd';
 
 const port = z.int().min(1).max(65_535);
@@ -21,7 +21,10 @@ const schema = z.object({
   redis: z.array(z.object({ port, bus: port })).length(limits.redisNodes),
 });
 
-/** The ports and the password of the engines. They never change, since the nodes store them in their data. */
+/**
+ * The ports and the password of the PostgreSQL, Redis and etcd nodes. They never change, since the nodes
+ * store them in their data.
+ */
 export type DatabaseClusterLayout = z.infer<typeof schema>;
 
 export const enginesFolder = (dataFolder: string): string => join(dataFolder, 'engines');
@@ -66,7 +69,10 @@ export async function openDatabaseClusterLayout(
   return layout;
 }
 
-/** The value of an engine's placeholder. Each service has a PostgreSQL database of its own name. */
+/**
+ * Returns the URL that replaces the `{postgres}` or `{redis}` placeholder. Each service has a PostgreSQL
+ * database of its own name.
+ */
 export function engineUrl(layout: DatabaseClusterLayout, engine: EngineName, service: string): string {
   const addresses = layout[engine].map(({ port }) => `${loopback}:${port}`);
   if (engine === 'postgres') return `postgres://postgres:${layout.password}@${addresses.join()}/${service}`;

@@ -1,7 +1,10 @@
-/** Sizes and periods of the engines that `holdfast up --engines` runs. */
+/** Sizes and intervals for the PostgreSQL and Redis clusters that `holdfast up --engines` runs. */
 export const limits = {
   postgresNodes: 3,
-  /** The first half start as primaries, each with one replica in the second half. */
+  /**
+   * The number of Redis Cluster nodes. The first half start as primaries, each with one replica in the second
+   * half.
+   */
   redisNodes: 6,
 
   /**
@@ -18,8 +21,11 @@ export const limits = {
   checkPeriodMs: 1_000,
   queryTimeoutMs: 15_000,
   connectTimeoutMs: 1_000,
-  /** How long Patroni may take to release its lease after PostgreSQL is down. Without etcd it cannot. */
+  /**
+   * How long Patroni may take to release its leader lease after PostgreSQL is down. The wait is bounded
+   * because it cannot do so while etcd is down.
+   */
   releaseWaitMs: 1_000,
-  /** How long services wait for the engines before they start regardless. */
+  /** How long services wait for PostgreSQL and Redis before they start regardless. */
   startWaitMaxMs: 90_000,
 } as const;

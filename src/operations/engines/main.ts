@@ -1,5 +1,6 @@
-// Runs one node of an engine for `holdfast up --engines`: writes its configuration, starts its program, and
-// reports whether it is in service. This process leads the program's process group, and ends with it.
+// Runs one PostgreSQL, Redis or etcd node for `holdfast up --engines`: writes its configuration, starts its
+// program, and reports whether it is in service. This process leads the program's process group, and exits
+// when the program does.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';

@@ -15,7 +15,7 @@ export interface DatabaseNodeRunnerConfig {
   readonly databases: readonly string[];
 }
 
-/** How to run one node of an engine, in a folder of its own. */
+/** How to run one PostgreSQL, Redis or etcd node, in a folder of its own. */
 export interface DatabaseNodeSpec {
   /** Files to write at every start, and files to write only if they are missing. */
   readonly files: Readonly<Record<string, string>>;

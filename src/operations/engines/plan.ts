@@ -18,11 +18,14 @@ export interface DatabaseProcessPlan {
   readonly specs: readonly ProcessSpec[];
   /** Every port that the nodes listen on. */
   readonly ports: readonly Pick<ProcessSpec, 'service' | 'instance' | 'port'>[];
-  /** The value of an engine's placeholder for a service. */
+  /** Returns the URL that replaces the `{postgres}` or `{redis}` placeholder for a service. */
   urlOf(engine: EngineName, service: string): string;
 }
 
-/** Plans the engines that these processes refer to. Throws a `HoldfastError` if they cannot run here. */
+/**
+ * Plans the databases (PostgreSQL or Redis) that these processes refer to. Throws a `HoldfastError` if the
+ * databases cannot run on this machine.
+ */
 export async function planDatabaseProcesses(
   processes: readonly ProcessSpec[],
   dataFolder: string,

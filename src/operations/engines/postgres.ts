@@ -31,8 +31,8 @@ export async function postgresNode(
   const name = databaseNodeName('postgres', order.index);
   while (!(await releaseLeaderKey(layout, scope, name))) await setTimeout(limits.startingPeriodMs);
   const has = (name: string): boolean => existsSync(join(folder, 'data', name));
-  // A base backup writes `backup_label` first and `pg_control` last. Patroni does not redo an incomplete one,
-  // so it is removed.
+  // A base backup writes `backup_label` first and `pg_control` last. Patroni does not redo an incomplete
+  // backup, so it is removed.
   if (has('backup_label') && !has('global/pg_control')) rmSync(join(folder, 'data'), { recursive: true });
   const pool = connectToPostgresNode(layout, order.index);
   let hasDatabases = false;
@@ -152,7 +152,8 @@ function patroniConfig(
         unix_socket_directories: '',
         password_encryption: 'scram-sha-256',
         shared_buffers: '64MB',
-        // These files are in the data directory, so kill -9 leaves none behind in /dev/shm.
+        // With `mmap`, shared memory files are in the data directory, so kill -9 leaves none behind in
+        // /dev/shm.
         dynamic_shared_memory_type: 'mmap',
         wal_retrieve_retry_interval: '500ms',
         logging_collector: 'on',

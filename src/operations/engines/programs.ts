@@ -4,7 +4,10 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { EngineName } from '../topology/index.ts';
 
-/** Absolute paths. Those of an engine that is not needed are empty. */
+/**
+ * The absolute paths of the database programs. The paths for a database (PostgreSQL or Redis) that is not
+ * needed are empty.
+ */
 export interface DatabaseExecutablePaths {
   readonly postgresFolder: string;
   readonly patroni: string;
@@ -12,7 +15,10 @@ export interface DatabaseExecutablePaths {
   readonly redis: string;
 }
 
-/** Finds the programs of these engines. Throws one `failed_precondition` that names all that are missing. */
+/**
+ * Finds the programs of these databases (PostgreSQL or Redis). Throws one `failed_precondition` that names
+ * all missing programs.
+ */
 export function findDatabaseExecutables(
   engines: readonly EngineName[],
   path: string,

@@ -3,6 +3,6 @@ export const limits = {
   readMsMax: 60_000,
   /** Characters of a program's error output that are kept. */
   errorLengthMax: 2_000,
-  /** Changed packages that are named. */
+  /** The maximum number of changed packages that a warning lists. */
   dependenciesListedMax: 8,
 } as const;

@@ -67,7 +67,9 @@ function linkFolder({ copy, current, folder }: ReleaseRootFolders, path: string)
 
 interface Installed {
   readonly target: string;
-  /** Its path in the release, if it is part of the release and not a dependency. */
+  /**
+   * The package's path in the release, if it is a workspace of the release and not an external dependency.
+   */
   readonly workspace: string | undefined;
 }
 

@@ -33,8 +33,8 @@ import {
 
 export interface SimulatedSystemOptions {
   /**
-   * The services, each as its definition or as the path of a module whose default export it is. An instance
-   * of a module has variables of its own, and loses them in a crash.
+   * The services, each as its definition or as the path of a module that exports it by default. If a path is
+   * given, each instance has its own module-level variables, and loses them in a crash.
    */
   readonly services?: readonly (ServiceDefinition | string | URL)[] | undefined;
   /** The path of a `holdfast.config.ts`, in place of `services`. Its gateway runs too. */
@@ -46,8 +46,8 @@ export interface SimulatedSystemOptions {
   /** Node programs that know nothing of Holdfast, by name. They run alone or beside the services. */
   readonly programs?: Readonly<Record<string, ProgramOptions>> | undefined;
   /**
-   * The URL of a PostgreSQL server on which databases may be created. Without it the services use SQLite,
-   * and the programs a private server.
+   * The URL of a PostgreSQL server on which databases may be created. Without it the services use SQLite, and
+   * `programs` use a temporary PostgreSQL server.
    */
   readonly postgres?: string | undefined;
   /**

@@ -14,7 +14,10 @@ import { type Environment, ThreadModuleLoader } from '../../verification/virtual
 
 /** A Node program that knows nothing of Holdfast. Paths are relative to `cwd`. */
 export interface ProgramOptions {
-  /** The file that `node` would be given. A `command` service of the config has it already. */
+  /**
+   * The entry file that `node` would be given. It is not needed for a `command` service of the config, whose
+   * command names the file.
+   */
   readonly main?: string | URL | undefined;
   readonly args?: readonly string[] | undefined;
   /** The working folder, whose `.env` is read; the current one by default. */

@@ -5,8 +5,9 @@ import { loadTopology, type ProcessSpec, type Topology } from '../topology/index
 import { planSimulation } from './plan.ts';
 
 /**
- * Plans the processes of the current config with the programs of an older one, and their successors. The
- * gateway, commands, and services that only one release has, run unchanged throughout.
+ * Plans a rollout: the current config's processes start with the older release's programs, and are then
+ * replaced by the current ones. The gateway, `command` services, and services that only one release has, run
+ * unchanged throughout.
  */
 export async function rolloutPlanOf(
   options: Parameters<typeof planSimulation>[0],

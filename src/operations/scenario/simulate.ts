@@ -19,16 +19,22 @@ import { planSimulation, type SimulatedSystemOptions } from './plan.ts';
 import { rolloutPlanOf } from './rollout-plan.ts';
 
 export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, SimulatedSystemOptions {
-  /** How many random seeds to run; 100 by default. With 0, the scenario is only explored. */
+  /**
+   * How many random seeds to run; 100 by default. With 0, only the exploration for common bugs runs (see
+   * `explore`).
+   */
   readonly seeds?: number | undefined;
-  /** The first seed; 1 by default. Given without `seeds`, it is the only one. */
+  /** The first seed; 1 by default. If it is given without `seeds`, only this seed runs. */
   readonly seed?: number | undefined;
   /**
    * Whether to explore the scenario for common bugs before the random seeds run. The default is true unless
    * there is an invariant.
    */
   readonly explore?: boolean | undefined;
-  /** The id of a finding. Exploration stops at it and reports no other, and no seed runs. */
+  /**
+   * The id of a bug that exploration found, to reproduce it. Exploration stops at that bug and reports no
+   * other, and no random seed runs.
+   */
   readonly replay?: string | undefined;
   /** The real time after which no further exploration run or seed begins. */
   readonly budgetMs?: number | undefined;

@@ -18,12 +18,18 @@ export interface CommandService extends ServiceOverride {
   readonly command: string;
   /** A path that responds 2xx or 3xx when it is healthy. By default any status below 500 for `/` counts. */
   readonly health?: string | undefined;
-  /** Globs of the files that restart it under `up --watch`. By default they follow from the command. */
+  /**
+   * Globs of the files whose changes restart the service under `up --watch`. By default they are derived from
+   * the command.
+   */
   readonly watch?: readonly string[] | undefined;
   readonly module?: undefined;
 }
 
-/** A service that the config lists directly, without a system. It takes free ports unless it names some. */
+/**
+ * A service that the config lists directly, without a system. It listens on free ports unless it specifies
+ * its ports.
+ */
 export type AppService = ModuleService | CommandService;
 
 /** The contents of `holdfast.config.ts`. */
@@ -38,13 +44,16 @@ export interface AppConfig<Systems extends readonly System[] = readonly [], Name
           | undefined;
       }
     | undefined;
-  /** Routes to the application's own services. By default `/<name>` leads to each without `api`. */
+  /**
+   * Routes to the application's own services. By default each service without an `api` contract is routed at
+   * `/<name>`.
+   */
   readonly routes?: readonly Route<NoInfer<Name>>[] | undefined;
   /** Built web pages that the gateway serves: `[{ prefix: '/', files: './web/dist' }]`. */
   readonly pages?: System['pages'];
   /** Clients for drills of the application's own services. By default they request each health path. */
   readonly drill?: SystemDrill<NoInfer<Name>> | undefined;
-  /** The scenario for `holdfast simulate`. Without `drill`, drills run it too. */
+  /** The scenario for `holdfast simulate`. If `drill` is not set, `holdfast drill` runs this scenario too. */
   readonly scenario?: System['scenario'];
   /** Command lines that `up` suggests, as in a system. By default they request each health path. */
   readonly try?: System['try'];

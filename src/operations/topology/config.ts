@@ -25,12 +25,12 @@ export interface System<Name extends string = string> {
   readonly load?: SystemLoad | undefined;
   /** Support for `holdfast drill`: clients that check their responses while faults are injected. */
   readonly drill?: SystemDrill<NoInfer<Name>> | undefined;
-  /** The scenario for `holdfast simulate`. Without `drill`, drills run it too. */
+  /** The scenario for `holdfast simulate`. If `drill` is not set, `holdfast drill` runs this scenario too. */
   readonly scenario?: ScenarioSource | undefined;
   /**
-   * Fills a new system with demo data, and must leave a used one alone. `up` calls it when all is ready,
-   * except with `--no-demo` or `production`, at every start until it has resolved once, so it must resume
-   * after a failure. An error is logged.
+   * Fills a new system with demo data, and must not change a system that already has real data. `up` calls it
+   * once all processes are ready, except with `--no-demo` or `production`. It is called at every start until
+   * it has succeeded once, so it must be able to resume after a failure. An error is logged.
    */
   readonly demo?: ((context: DemoContext) => Promise<void>) | undefined;
   /**
@@ -42,11 +42,11 @@ export interface System<Name extends string = string> {
 }
 
 export interface Service {
-  /** The file that runs it: `new URL('./service-a/main.ts', import.meta.url)`. */
+  /** The service's entry file: `new URL('./service-a/main.ts', import.meta.url)`. */
   readonly main: URL;
-  /** Its contract. The gateway gets a route for each public operation. */
+  /** The service's API contract. The gateway gets a route for each public operation. */
   readonly api?: Api | undefined;
-  /** Port of the first instance; the others take the next ones. 0 takes a free port. */
+  /** The port of the first instance. Further instances use consecutive ports. 0 picks a free port. */
   readonly port?: number | undefined;
   /** One port for each instance, when they are not consecutive. There may be more of them than instances. */
   readonly ports?: readonly number[] | undefined;
@@ -93,7 +93,10 @@ export interface SystemCommand {
   readonly summary: string;
   /** The arguments, as help shows them: `<message> [--via http|grpc]`. */
   readonly usage?: string | undefined;
-  /** Resolves to the exit code; nothing means 0. An error it throws is printed in one line, exit code 1. */
+  /**
+   * Resolves to the exit code, where undefined means 0. A thrown error is printed in one line, with exit code
+   * 1.
+   */
   readonly run: (context: CommandContext) => Promise<number | undefined> | Promise<void>;
 }
 
@@ -155,9 +158,9 @@ export interface Config<Systems extends readonly System[] = readonly System[]> e
   readonly services?:
     | { readonly [Name in ServiceNameOf<Systems[number]>]?: ServiceOverride | undefined }
     | undefined;
-  /** Port 8500 by default; false runs without one. */
+  /** The service registry. Port 8500 by default; false disables it. */
   readonly registry?: ServerConfig | false | undefined;
-  /** Port 8000 by default; false runs without one. */
+  /** The gateway. Port 8000 by default; false disables it. */
   readonly gateway?: GatewayOptions<ServiceNameOf<Systems[number]>> | false | undefined;
   /** Ingests the services' telemetry. Port 4318 by default; false runs without one. */
   readonly collector?: ServerConfig | false | undefined;

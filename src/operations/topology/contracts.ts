@@ -47,7 +47,10 @@ export function withContractRoutes(system: System): System {
   return apiContractsOfSystem(system).length === 0 ? system : { ...system, routes };
 }
 
-/** Returns undefined for a write that declares nothing, so that the policy or the method decides. */
+/**
+ * Returns a route's `idempotent` setting. It is undefined for a write that declares no idempotency, so that
+ * the service's policy or the HTTP method decides.
+ */
 function idempotenceOf(method: string, { idempotent, idempotencyKey }: Operation): Route['idempotent'] {
   if (idempotent === false) return false;
   if (idempotencyKey === undefined) return method === 'GET' ? true : idempotent;

@@ -12,8 +12,8 @@ export interface SystemDrill<Name extends string = string> {
   /** Drills that take a whole service away for a while: `{ 'catalog-down': 'toystore-catalog' }`. */
   readonly outages?: Readonly<Record<string, Name>> | undefined;
   /**
-   * For drills that interrupt a two-phase commit of the gateway: its participants in order, two or more, and
-   * clients that keep starting it.
+   * For drills that interrupt a two-phase commit of the gateway: the transaction's participants in order, two
+   * or more, and clients that start the transaction repeatedly.
    */
   readonly transactions?:
     | { readonly participants: readonly Name[]; readonly clients: SystemDrill['clients'] }

@@ -12,9 +12,9 @@ export type Route<Name extends string = string> = RouteMatcher &
      */
     readonly methods?: readonly string[] | undefined;
     /**
-     * Whether its requests may be retried. With `with-key`, only those with an `Idempotency-Key` may.
-     * `keyed` says that the service finds a key in every request. By default reads are retried, and PUT and
-     * DELETE only after a lost connection or a failure response.
+     * Whether the route's requests may be retried. With `with-key`, only requests with an `Idempotency-Key`
+     * may. With `keyed` all may, because the service finds an idempotency key in every request. By default
+     * reads are retried, and PUT and DELETE only after a lost connection or a failure response.
      */
     readonly idempotent?: boolean | 'with-key' | 'keyed' | undefined;
     /**
@@ -24,7 +24,10 @@ export type Route<Name extends string = string> = RouteMatcher &
     readonly keepLateAttempts?: boolean | undefined;
     /** Requests with the same key go to the same instance. The service is then balanced by ring-hash. */
     readonly hashBy?: HashBy | undefined;
-    /** Headers that the service reads and sends, which `cors` allows too. A contract states its own. */
+    /**
+     * Headers that the service reads and sends, which `cors` allows too. A service with an API contract
+     * declares them in the contract.
+     */
     readonly requestHeaders?: readonly string[] | undefined;
     readonly responseHeaders?: readonly string[] | undefined;
   };
@@ -67,8 +70,8 @@ export interface Page {
   /** A prefix such as `/barbershop`, which matches itself and all paths below. */
   readonly prefix: string;
   /**
-   * Their folder, absolute or relative to the gateway's working directory. Its `index.html` is served for
-   * every path below the prefix that names no file.
+   * The folder of the static files, absolute or relative to the gateway's working directory. Its `index.html`
+   * is served for every path below the prefix that names no file.
    */
   readonly files: string;
   /** Sources to allow besides the page's own origin: `{ 'script-src': ['https://js.stripe.com'] }`. */
@@ -109,8 +112,8 @@ export interface RateLimit {
   /** The burst size; `perS` by default. */
   readonly burst?: number | undefined;
   /**
-   * The key of the rate limit: an address, the value of a header, or a user, which is the default. Requests
-   * without a user or the header count for their address.
+   * The key of the rate limit: the client's address, the value of a header, or the user, which is the
+   * default. Requests without a user or the header are counted by client address.
    */
   readonly by?: 'address' | 'user' | { readonly header: string } | undefined;
   /** Routes whose limits have the same name are counted together. The default is the route's name. */
@@ -119,11 +122,14 @@ export interface RateLimit {
 
 export type HashBy = 'address' | 'user' | { readonly param: string } | { readonly header: string };
 
-/** Which pages of other origins may use a route (Fetch standard, CORS protocol). */
+/** Which other origins may call a route from a browser (Fetch standard, CORS protocol). */
 export interface Cors {
   /** The allowed origins, such as `https://shop.example`, or `*` for all. */
   readonly origins: readonly string[];
-  /** Request headers they may send besides `content-type`. By default those that the platform reads. */
+  /**
+   * The request headers that cross-origin clients may send besides `content-type`. By default these are the
+   * headers that the platform reads.
+   */
   readonly headers?: readonly string[] | undefined;
   /** Response headers that scripts may read, besides the safelisted ones. */
   readonly exposedHeaders?: readonly string[] | undefined;
@@ -165,7 +171,7 @@ export type TokenSource =
       readonly issuer: string;
       /** The claim `aud`. With `false` tokens must have none, and `authorizedParties` is required. */
       readonly audience: string | false;
-      /** The claim `azp`, or without one `client_id`, must be among these. */
+      /** The token's `azp` claim, or its `client_id` if it has no `azp`, must be in this list. */
       readonly authorizedParties?: readonly string[] | undefined;
     };
 

@@ -12,8 +12,9 @@ export interface HealthProbeTarget {
 }
 
 /**
- * The drill clients of an application that brings none: they request each service's health path through the
- * gateway. That shows whether the services stay reachable, and nothing about their data.
+ * The default clients of `holdfast drill`, for an application that defines none. They request each service's
+ * health path through the gateway, which shows whether the services stay reachable, and nothing about their
+ * data.
  */
 export async function startHealthProbeClients(
   probes: readonly HealthProbeTarget[],

@@ -10,7 +10,7 @@ export const limits = {
   portMax: 65_535,
   weightMax: 1_000,
   zoneLengthMax: 64,
-  /** Methods, headers, origins or addresses in one list. */
+  /** The maximum number of methods, headers, origins or addresses in one list. */
   listLengthMax: 256,
   /** Maximum rate per second, and maximum burst, of a rate limit. */
   rateMax: 1_000_000,

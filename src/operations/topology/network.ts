@@ -20,7 +20,10 @@ export interface ClusterNetwork {
   readonly host?: string | undefined;
   /** Mutual TLS between all processes of `holdfast up`. */
   readonly tls?: (CertificatePaths & { readonly ca: string }) | undefined;
-  /** Mutual TLS with a certificate for each service, whose name decides what the service may use. */
+  /**
+   * Mutual TLS with a separate certificate for each service. The name in the certificate decides what the
+   * service may access.
+   */
   readonly serviceIdentity?: boolean | undefined;
   /** Allows the cluster key to cross the network unencrypted, also in production. */
   readonly trustedNetwork?: boolean | undefined;
@@ -47,6 +50,9 @@ export const clusterNetworkSchemaFields = {
   trustedNetwork: booleanSchema.optional(),
 };
 
-/** The name in the certificate of a process under service identity. */
+/**
+ * Returns the name in a process's certificate, when each service has its own mTLS certificate
+ * (`serviceIdentity`).
+ */
 export const identityOf = (spec: { readonly role: string; readonly service: string }): string =>
   spec.role === 'console' ? operatorIdentity : spec.service;

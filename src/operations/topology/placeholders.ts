@@ -1,21 +1,27 @@
 import { join } from 'node:path';
 import type { ProcessSpec } from './topology.ts';
 
-/** @internal The engines that `holdfast up --engines` can run. Each name is also a placeholder. */
+/**
+ * @internal The databases that `holdfast up --engines` can run. Each name is also a placeholder in
+ * environment values, such as `{postgres}`.
+ */
 export const engineNames = ['postgres', 'redis'] as const;
 /** @internal */
 export type EngineName = (typeof engineNames)[number];
 
-/** @internal Whether a variable of the process has the engine's placeholder. */
+/**
+ * @internal Whether an environment variable of the process contains this database's placeholder, `{postgres}`
+ * or `{redis}`.
+ */
 export function usesEngine({ env }: Pick<ProcessSpec, 'env'>, engine: EngineName): boolean {
   return Object.values(env).some((value) => value.includes(`{${engine}}`));
 }
 
 /**
  * Fills in the placeholders of environment values once all ports are known. `{address}` is the instance's own
- * `host:port`, and `{addresses}` those of all instances of its service, in order and comma-separated.
- * `{gateway}` is the gateway's address, or empty without one. `{data}` is a folder that the service's
- * instances share. `{postgres}` and `{redis}` are the engines' URLs; without engines their variables are
+ * `host:port`, and `{addresses}` the addresses of all instances of its service, in order and comma-separated.
+ * `{gateway}` is the gateway's address, or empty without a gateway. `{data}` is a folder that the service's
+ * instances share. `{postgres}` and `{redis}` are the database URLs. Without `--engines` their variables are
  * omitted, so that the environment of `up` can supply them. Other braces are left unchanged. @internal
  */
 export function fillPlaceholders(

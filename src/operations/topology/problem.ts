@@ -4,7 +4,10 @@ export interface Problem {
   readonly path: ConfigPath;
   /** Points at the key rather than at its value. */
   readonly atKey?: boolean | undefined;
-  /** True if the problem is in the requested systems, not in the config, and so has no source location. */
+  /**
+   * True if the problem is in the caller's selection of systems, not in the config, and so has no source
+   * location.
+   */
   readonly asked?: boolean | undefined;
   /** The problem and its remedy. It is printed after the path and a colon. */
   readonly message: string;

@@ -30,7 +30,7 @@ export function* routeProblems(
   }
 }
 
-/** Finds pages whose path is already in use. */
+/** Finds static pages whose path prefix is already in use. */
 export function* staticPageConfigProblems(
   pages: readonly { readonly page: Page; readonly at: ConfigPath }[],
   routes: readonly Route[],

@@ -35,12 +35,15 @@ export interface ResolvedSystem
 export interface ProcessSpec {
   readonly role: 'registry' | 'service' | 'gateway' | 'collector' | 'console' | 'engine';
   readonly service: string;
-  /** Stable across restarts: `echo-a-1`; servers such as `registry` are their own instance. */
+  /**
+   * The instance's name, such as `echo-a-1`, which is stable across restarts. For a platform server such as
+   * `registry`, it is the server's name.
+   */
   readonly instance: string;
   readonly main: URL;
   /** What `main` runs, for a service that the config lists directly. */
   readonly program?: ServiceProgram | undefined;
-  /** 0: a free port, chosen when it is started. */
+  /** The port to listen on. 0 means a free port, chosen when the process starts. */
   readonly port: number;
   /** Undefined if the config does not set it. */
   readonly weight?: number | undefined;

@@ -47,8 +47,8 @@ export function environmentOf(
     CLUSTER_KEY: currentClusterKey(settings.clusterKey),
     PORT: String(spec.port),
     HOST: settings.host,
-    // A process on another address also listens on loopback, where `up`, the other commands and the console
-    // reach it.
+    // A process that is bound to a specific non-loopback address also listens on loopback, where `up`, the
+    // other commands and the console reach it.
     ...(!['127.0.0.1', '0.0.0.0', '::'].includes(settings.host) && { HOLDFAST_ALSO_LOOPBACK: 'true' }),
     HOLDFAST_INSTANCE: spec.instance,
     ...programVariables(spec),

@@ -1,7 +1,7 @@
 import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
-/** An error with an HTTP status that none of the sixteen error codes maps to. */
+/** An error with an HTTP status that none of the sixteen HoldfastError codes maps to. */
 export class HttpProblem extends HoldfastError {
   readonly #status: number;
 

@@ -10,7 +10,7 @@ import { type OtlpSignal, otlpSignals, type RawRequest } from './otlp/decode.ts'
 import type { RejectionReason } from './refusals.ts';
 import type { TelemetryStoreResult, TelemetryStoreThread } from './store/thread.ts';
 
-/** Counters for one signal since the process started. */
+/** Counters for one OTLP signal (logs, traces or metrics) since the process started. */
 export interface IntakeCounters {
   /** The total size of the request bodies as received. */
   bytes: number;
@@ -61,9 +61,9 @@ export class TelemetryIntake {
   }
 
   /**
-   * Resolves once the request's records are in the file, and throws if none are. A request with the same
-   * `key`, signal and body as one stored or in progress shares its result. Without a key there is no
-   * deduplication.
+   * Resolves once the request's records are stored, and throws if none are. A request with the same `key`,
+   * signal and body as an earlier request, stored or in progress, shares that request's result. Without a key
+   * there is no deduplication.
    */
   async take(
     head: Omit<RawRequest, 'body'>,

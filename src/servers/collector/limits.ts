@@ -2,16 +2,25 @@
 export const limits = {
   /** Size of a request body, both compressed and decompressed. */
   bodyBytesMax: 16 * 1024 * 1024,
-  /** Messages in a request, such as attributes and their values. This bounds the cost of decoding. */
+  /**
+   * The maximum number of protobuf messages in a request, such as attributes and their values. This bounds
+   * the cost of decoding.
+   */
   valuesMax: 500_000,
-  /** Log records, spans and points in a request. This bounds the cost of storing. */
+  /**
+   * The maximum number of log records, spans or metric data points in a request. This bounds the cost of
+   * storing.
+   */
   recordsMax: 50_000,
   /**
    * Maximum text that one request expands to, in rows and search terms: two and a half times the largest
    * body.
    */
   expandedCharsMax: 40 * 1024 * 1024,
-  /** The cost charged per non-empty histogram bucket: two bounds, a count, and the time to format them. */
+  /**
+   * The characters that each non-empty histogram bucket counts towards `expandedCharsMax`. They cover two
+   * bounds, a count, and the time to format them.
+   */
   bucketChars: 128,
   /**
    * The heap limit of the writer thread, far above what it needs. Without a limit, V8 lets more garbage
@@ -21,7 +30,10 @@ export const limits = {
   /** Bytes of requests that are accepted but not yet stored. Further requests get 429 with Retry-After. */
   waitingBytesMax: 64 * 1024 * 1024,
   waitingMax: 1_024,
-  /** Timeout for receiving a whole request, whose partial body takes up capacity. Senders wait no longer. */
+  /**
+   * The timeout for receiving a whole request, whose partial body takes up queue capacity. Senders time out
+   * by then anyway.
+   */
   requestTimeoutMs: 10_000,
   retryAfterMs: 1_000,
   /** Remembered Idempotency-Keys, which cover a few minutes of a fleet's requests. */
@@ -36,7 +48,10 @@ export const limits = {
   recordCharsMax: 256 * 1024,
   /** Length of a service or instance name, which every result repeats. Longer names are truncated. */
   nameCharsMax: 1_024,
-  /** Buckets of one histogram. The text of more would exceed the size of a record. */
+  /**
+   * The maximum number of buckets in one histogram. More buckets would exceed the size limit of a record when
+   * stored as text.
+   */
   bucketsMax: 16_384,
   /** Characters of a body, or of all attributes, that are indexed for search. */
   searchableCharsMax: 8 * 1024,
@@ -61,14 +76,17 @@ export const limits = {
    * new source is rejected.
    */
   crowdedSliceMs: 5 * 60_000,
-  /** Headroom below the budget for what one transaction may add, including its journal. */
+  /** Headroom below the disk budget for what one SQLite transaction may add, including its journal. */
   headroomBytes: 96 * 1024 * 1024,
   /** How long to wait for a file lock, which a thread holds while it recovers the file after a crash. */
   busyMs: 5_000,
-  /** Logs are counted in steps of this length. */
+  /** Log records are counted in time buckets of this length. */
   countStepMs: 10_000,
 
-  /** Words and phrases per search. Exclusions are nested, and SQLite allows at most 256 levels. */
+  /**
+   * The maximum number of words and phrases per search. Each excluded term nests the query one level deeper,
+   * and SQLite allows at most 256 levels.
+   */
   termsMax: 100,
   /** The maximum page size of a query. */
   pageMax: 1_000,
@@ -80,7 +98,7 @@ export const limits = {
   countStepsMax: 120,
   seriesStepsMax: 1_500,
   groupsMax: 1_000,
-  /** Points that one query scans. */
+  /** The maximum number of metric data points that one query scans. */
   pointsMax: 500_000,
   /** Queued queries. Further ones get 429. */
   queriesWaitingMax: 100,
@@ -90,7 +108,7 @@ export const limits = {
   /** Concurrent live tails, and the records that each receives from one transaction. */
   tailsMax: 64,
   tailBurstMax: 200,
-  /** A tail that leaves more than this unread is ended. */
+  /** A live log tail whose client leaves more than this many bytes unread is closed. */
   tailUnreadBytesMax: 4 * 1024 * 1024,
   keepAliveMs: 5_000,
 
@@ -105,7 +123,7 @@ export const limits = {
 
   /** How often the host name of an optional destination is looked up. */
   shippingLookupMs: 5_000,
-  /** One batch for Elasticsearch or Logstash. */
+  /** The maximum number of log records in one batch for Elasticsearch or Logstash. */
   shippedRecordsMax: 2_000,
   shippedCharsMax: 2 * 1024 * 1024,
   /** How often a shipper that has caught up looks for new records. */

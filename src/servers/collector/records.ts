@@ -6,7 +6,7 @@ import type { RejectionCounts } from './refusals.ts';
 export interface TelemetrySource {
   readonly service: string;
   readonly instance: string;
-  /** Its other attributes, as JSON. */
+  /** The resource's attributes other than the service and instance names, as JSON. */
   readonly resource: string;
 }
 
@@ -18,7 +18,7 @@ export interface LogRecord {
   readonly traceId: Uint8Array | null;
   readonly spanId: Uint8Array | null;
   readonly body: string;
-  /** As JSON. */
+  /** The log record's attributes, as JSON. */
   readonly fields: string;
   /** The record's search terms besides its body. */
   readonly words: string;
@@ -38,7 +38,7 @@ export interface SpanRecord {
   /** Index into `spanKinds`. */
   readonly kind: number;
   readonly statusText: string;
-  /** As JSON. */
+  /** The span's attributes, as JSON. */
   readonly fields: string;
   /** Events and links, as JSON. */
   readonly events: string;

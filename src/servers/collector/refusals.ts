@@ -31,7 +31,10 @@ export class RejectionCounts {
     return total;
   }
 
-  /** Whether a record was rejected only because its source or series is new. */
+  /**
+   * Whether a record was rejected because its source or series is new and the telemetry file has reached its
+   * limit of sources or series.
+   */
   get isCrowded(): boolean {
     return this.counts.has('too-many-sources') || this.counts.has('too-many-series');
   }

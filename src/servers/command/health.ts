@@ -4,8 +4,8 @@ import { dial } from '../../foundation/tls/index.ts';
 import { limits } from './limits.ts';
 
 /**
- * Checks a program once. Resolves to the reason it is unhealthy, or to undefined. Without a health path any
- * response below 500 counts, since the program need not serve `/`.
+ * Runs one health check of a program. Resolves to the reason it is unhealthy, or to undefined. Without a
+ * health path, any status below 500 counts as healthy, since the program need not serve `/`.
  */
 export function checkHealth(host: string, port: number, path?: string): Promise<string | undefined> {
   return new Promise((resolve) => {

@@ -8,7 +8,9 @@ export interface AccessOptions {
   token(): string;
   /** The listen address, which is accepted as Host in addition to the loopback names. */
   readonly host: string;
-  /** Cookies are not scoped by port, so each console on a host needs its own. */
+  /**
+   * The console's port. Cookies are not scoped by port, so each console on a host needs its own cookie name.
+   */
   readonly port: number | undefined;
 }
 

@@ -6,7 +6,7 @@ import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 /** The effective settings of a service, as each of its instances reports them. */
 export interface EffectiveServiceConfig {
   readonly instances: InstanceResponses<Settings>;
-  /** Its routes; null for every service but the gateway. */
+  /** The gateway's routes, or null for any other service. */
   readonly gateway: GatewayState | null;
 }
 

@@ -44,7 +44,10 @@ export class InstanceClient {
     return Object.fromEntries(await Promise.all(responses));
   }
 
-  /** Returns the response of the first instance that has one. */
+  /**
+   * Queries the instances of a service and returns the first available response, or undefined if there is
+   * none.
+   */
   async first<Body>(service: string, path: string): Promise<Body | undefined> {
     const responses = Object.values(await this.each<Body>(service, path));
     return responses.find((each): each is Body => typeof each !== 'string');
@@ -59,8 +62,8 @@ export class InstanceClient {
   }
 
   /**
-   * Collects an item or a list from each service that reports a metric with this name prefix. A service that
-   * does not respond adds a sentence to `problems`.
+   * Collects an item or a list from each service that reports a metric with this name prefix. For a service
+   * that does not respond, an error message is added to `problems`.
    */
   async gather<Item>(
     metric: string,

@@ -6,7 +6,7 @@ import type { InstanceClient } from './instance-client.ts';
 
 export interface JobList {
   readonly services: readonly (JobsStatus & { readonly service: string })[];
-  /** A sentence for each service that did not respond. */
+  /** An error message for each service that did not respond. */
   readonly problems: readonly string[];
 }
 

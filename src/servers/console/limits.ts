@@ -1,6 +1,6 @@
 /** Periods and bounds of the console. */
 export const limits = {
-  /** How often `up` is polled for the process list, so that a crash shows within half a second. */
+  /** How often `holdfast up` is polled for the process list, so that a crash shows within half a second. */
   processesPeriodMs: 250,
   /** How often the metrics of each instance are scraped. */
   metricsPeriodMs: 1_000,
@@ -15,7 +15,7 @@ export const limits = {
   /** The timeout of an action, which is long because restarts are sequential. */
   actTimeoutMs: 120_000,
   drillStopTimeoutMs: 40_000,
-  /** Delay before the console resubscribes to drills after `up` has closed the connection. */
+  /** Delay before the console resubscribes to drill events after `holdfast up` has closed the connection. */
   followPauseMs: 1_000,
 
   /** Retention of the history that can be replayed. */
@@ -29,7 +29,9 @@ export const limits = {
   drillEventsMax: 4_096,
 
   viewersMax: 64,
-  /** Unread bytes at which a viewer is disconnected and has to resubscribe. */
+  /**
+   * A browser client with this many unread bytes in its event stream is disconnected and has to resubscribe.
+   */
   viewerUnreadBytesMax: 8 * 1024 * 1024,
 
   auditFileBytesMax: 4 * 1024 * 1024,
@@ -37,10 +39,10 @@ export const limits = {
   reportBytesMax: 16 * 1024 * 1024,
   telemetryTimeoutMs: 20_000,
 
-  /** A request from the APIs screen, unless its operation states a timeout. */
+  /** The timeout of a request sent from the APIs screen, unless its operation specifies a timeout. */
   sendTimeoutMs: 30_000,
-  /** The response to such a request is truncated at this size. */
+  /** The response to a request sent from the APIs screen is truncated at this size. */
   sendResponseBytesMax: 256 * 1024,
-  /** The slowest statements that are shown for a service. */
+  /** The maximum number of slow SQL statements that are shown for a service. */
   statementsMax: 10,
 } as const;

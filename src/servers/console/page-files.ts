@@ -5,7 +5,7 @@ import { hasIndexPage, serveFile } from '../files/index.ts';
 
 const built = fileURLToPath(new URL('./page/dist', import.meta.url));
 
-/** Serves the page at every path that has no other route. */
+/** Serves the console's web app at every path that has no other route. */
 export function addPageRoutes(app: FastifyInstance): void {
   // Browsers request this path for a response that names no icon, such as JSON.
   app.get('/favicon.ico', (_request, reply) => reply.redirect('/icon.svg'));

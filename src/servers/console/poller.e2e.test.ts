@@ -58,6 +58,7 @@ it.each([
   poller.close();
   expect(first?.instances['shop-1']?.isSilent).toBe(false);
   expect(poller.tables.instances['shop-1']).toMatchObject({ state: 'ready', traffic: null });
-  // The rate could only come from callers, and there are none.
+  // The service has no metrics, so its request rate could only be estimated from its callers, and it has
+  // none.
   expect(poller.tables.services.shop?.perS).toBeNull();
 });

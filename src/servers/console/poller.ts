@@ -26,9 +26,9 @@ export interface InstancePollerOptions {
 }
 
 /**
- * Polls `up` and every instance on behalf of all viewers: states four times a second, and metrics once a
- * second, or less often with many instances. It also polls without viewers, so that the history is there when
- * a user comes to look.
+ * Polls `holdfast up` and every instance on behalf of all browser clients: states four times a second, and
+ * metrics once a second, or less often with many instances. It also polls while no browser is connected, so
+ * that the history is available when a user opens the console.
  */
 export class InstancePoller {
   readonly history = new SnapshotHistory();
@@ -91,7 +91,7 @@ export class InstancePoller {
     this.#marks.set(`${mark.atMs} ${mark.text}`, mark);
   }
 
-  /** Starts `work` once per period, which by default is that of scraping. */
+  /** Starts `work` once per `periodMs`, which defaults to the scrape interval. */
   async #repeat(work: () => Promise<void>, periodMs?: number): Promise<void> {
     const { clock } = this.#options;
     while (!this.#isClosed) {
@@ -101,7 +101,9 @@ export class InstancePoller {
     }
   }
 
-  /** Grows with the number of instances, so that the cost of scraping stays constant. */
+  /**
+   * The scrape interval. It grows with the number of instances, so that the cost of scraping stays constant.
+   */
   get #periodMs(): number {
     return Math.max(limits.metricsPeriodMs, (this.#processes.length * 1_000) / limits.scrapesPerSMax);
   }
@@ -120,7 +122,8 @@ export class InstancePoller {
     for (const instance of this.#scrapes.keys()) if (!listed.has(instance)) this.#scrapes.delete(instance);
     const hasChanged = statesOf(list.processes) !== statesOf(this.#processes);
     this.#processes = list.processes;
-    // The first publication waits for a scrape, or every instance would look unresponsive.
+    // Scrape once before the first update is sent to clients. Otherwise every instance would look
+    // unresponsive.
     if (this.#scrapes.size === 0) await this.#pollInstances();
     else if (hasChanged) this.#publish();
   }
@@ -216,8 +219,8 @@ const statesOf = (rows: readonly ProcessRow[]): string =>
     .join();
 
 /**
- * Parses an instance's list of upstreams. Returns none for a third-party program's catch-all response, such
- * as its page.
+ * Parses an instance's list of upstreams. Returns an empty list for a third-party program's catch-all
+ * response, such as an HTML page.
  */
 function upstreamsIn(text = ''): readonly UpstreamState[] {
   const { upstreams } = Object(jsonOrUndefined(text));

@@ -4,7 +4,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { DrillReport } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 
-/** A report as a list shows it. */
+/** The fields of a drill report that the report list shows. */
 export type DrillReportSummary = Pick<
   DrillReport,
   'drill' | 'system' | 'startedAt' | 'ok' | 'operations' | 'errors' | 'longestStallMs'

@@ -33,7 +33,8 @@ export function addReadRoutes(app: FastifyInstance, parts: ConsoleRouteDependenc
   app.get('/api/reports', () => ({ reports: listDrillReports(reports) }));
   app.get<{ Params: { name: string } }>('/reports/:name', ({ params: { name } }, reply) => {
     const text = readDrillReport(reports, name);
-    // The policy forbids scripts, because a report quotes the responses that clients received.
+    // The Content-Security-Policy forbids scripts, because a drill report quotes the responses that clients
+    // received, which are untrusted.
     const policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'";
     return reply
       .type(name.endsWith('.html') ? 'text/html; charset=utf-8' : 'application/json; charset=utf-8')

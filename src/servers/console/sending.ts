@@ -39,8 +39,8 @@ export interface ApiFormResponse {
 }
 
 /**
- * Registers the route that sends a request from the APIs screen. The page names only a service and an
- * operation; the address, method and path never come from it.
+ * Registers the route that sends a request from the APIs screen. The browser names only a service and an
+ * operation; it never supplies the address, method or path.
  */
 export function addSendRequestRoute(
   app: FastifyInstance,

@@ -6,14 +6,14 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 export interface TelemetryOptions {
-  /** Undefined while no collector runs. */
+  /** Returns the collector's address, or undefined while no collector is running. */
   readonly collector: () => string | undefined;
   readonly clusterKey: string | undefined;
 }
 
 /**
- * The allowlist of collector queries that the page may run. It is needed because the proxy's cluster key
- * would permit others too.
+ * The allowlist of collector queries that the browser may run. It is needed because this proxy adds the
+ * cluster key, which would authorize any other request too.
  */
 const allowedQuery = /^(logs|logs\/counts|traces|traces\/[0-9a-f]{32}|metrics|metrics\/[\w.]+)$/;
 
@@ -25,8 +25,8 @@ function queryIn(url: string): string {
 }
 
 /**
- * Proxies the page's queries to the collector, adding the cluster key. Returns a function that ends its live
- * tails.
+ * Proxies the browser's queries to the collector, adding the cluster key. Returns a function that ends the
+ * proxied live tails.
  */
 export function addTelemetryRoutes(
   app: FastifyInstance,
@@ -60,7 +60,8 @@ export function addTelemetryRoutes(
   app.get('/api/tail', { exposeHeadRoute: false }, async ({ url }, reply) => {
     const ending = new AbortController();
     tails.add(ending);
-    // Registered before any await, because `close` is not emitted again for a page that has already left.
+    // The listener is registered before any await, because `close` is not emitted again for a client that has
+    // already disconnected.
     reply.raw.on('close', () => {
       tails.delete(ending);
       ending.abort();
@@ -74,7 +75,7 @@ export function addTelemetryRoutes(
     const events = Readable.fromWeb(response.body as import('node:stream/web').ReadableStream);
     events.on('error', () => reply.raw.end());
     reply.hijack();
-    // The headers tell the page that the live tail has begun, so that it can query earlier lines without a
+    // The headers tell the browser that the live tail has begun, so that it can query earlier lines without a
     // gap.
     startEventStream(reply.raw);
     events.pipe(reply.raw);

@@ -9,7 +9,7 @@ export type ListedTransaction = TransactionDetails & { readonly service: string 
 export interface TransactionList {
   readonly transactions: readonly ListedTransaction[];
   readonly locks: readonly (HeldLocks & { readonly service: string })[];
-  /** A sentence for each service that did not respond. */
+  /** An error message for each service that did not respond. */
   readonly problems: readonly string[];
 }
 

@@ -10,11 +10,14 @@ export const formatServerSentEvent: <Name extends keyof ConsoleStreamEvents>(
 
 const retry = 'retry: 1000\n\n';
 
-/** The event streams of all open console pages. */
+/** The event streams of all connected browser clients. */
 export class ConsoleEventStreams {
   readonly #streams = new EventStreams(limits.viewerUnreadBytesMax);
 
-  /** `initial` is the current state. A page over the limit gets the event `full`, and retries by itself. */
+  /**
+   * Adds a browser client, and sends it `initial`, the current state. A client over the connection limit gets
+   * the event `full`, and retries by itself.
+   */
   add(response: ServerResponse, initial: readonly string[]): void {
     if (this.#streams.size < limits.viewersMax) {
       this.#streams.add(response, retry + initial.join(''));

@@ -1,8 +1,8 @@
 import type { DrillEvent, ProcessRow } from '../../operations/control/index.ts';
 
 /**
- * The data that the console sends to its page: first all rows, then those that change. Times are milliseconds
- * since the Unix epoch, and metrics have three significant digits.
+ * The data that the console server sends to the browser: first all rows, then only the rows that change.
+ * Times are milliseconds since the Unix epoch, and metrics have three significant digits.
  */
 export interface ConsoleTables {
   /** The instance rows, by instance name. */
@@ -33,9 +33,9 @@ export interface ConsoleStreamEvents {
   readonly delta: ConsoleTablesDelta;
   /** Events of the current or last drill. With `isAll` they replace all earlier ones. */
   readonly drill: { readonly isAll: boolean; readonly events: readonly DrillEvent[] };
-  /** Whether `up` responds. If it does not, all data here is stale. */
+  /** Whether `holdfast up` responds. If it does not, all of the console's data is stale. */
   readonly platform: { readonly isThere: boolean };
-  /** The limit of open pages is reached. No other event follows, and the stream ends. */
+  /** The limit of connected browser clients is reached. No other event follows, and the stream ends. */
   readonly full: Readonly<Record<string, never>>;
 }
 
@@ -82,7 +82,9 @@ export interface CallerHealthWarning {
   readonly use: 'ejected' | 'avoided' | 'full' | 'not-ready';
   readonly breaker: 'closed' | 'open' | 'half-open';
   readonly why: string;
-  /** When its circuit breaker next allows a probe, or null if it is closed. */
+  /**
+   * When the caller's circuit breaker for the instance next allows a probe, or null if the breaker is closed.
+   */
   readonly probeAtMs: number | null;
 }
 

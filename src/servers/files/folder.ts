@@ -19,7 +19,7 @@ export interface FileResponse {
   readonly status: number;
   /** Names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The caller reads or destroys it. */
+  /** The response body. The caller must read or destroy the stream. */
   readonly body?: Readable | undefined;
 }
 
@@ -40,7 +40,7 @@ const conditions = [
   'if-unmodified-since',
 ];
 
-/** Whether a page has been built in `folder`. */
+/** Whether `folder` contains a built web app, which is recognized by its `index.html`. */
 export const hasIndexPage = (folder: string): boolean => existsSync(join(folder, 'index.html'));
 
 /**

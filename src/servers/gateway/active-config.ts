@@ -32,7 +32,10 @@ export interface ActiveConfigOptions {
   readonly coordinator: CoordinatorThread;
   /** Signs the user identities that are sent to services. */
   readonly keys: KeySet;
-  /** Lab mode: older clients state their own identity, and no route requires a token. */
+  /**
+   * Set by `AUTH=lab`, a compatibility mode in which older clients state their own identity and no route
+   * requires a token.
+   */
   readonly isLab: boolean;
 }
 
@@ -43,7 +46,7 @@ export interface ActiveConfigOptions {
 export class ActiveGatewayConfig {
   readonly options: ActiveConfigOptions;
   table: RouteTable<RouteRules | PageRules> = new RouteTable([]);
-  /** For the requests that are shed because a service is too busy. */
+  /** Logs the requests that are shed because a service is overloaded. */
   readonly shedLog: RateLimitedLog;
   readonly pages: StaticPageServer;
   users: UserAuthenticator | undefined;
@@ -114,10 +117,11 @@ export class ActiveGatewayConfig {
     log.warn(`ALERT: Load on ${place} has exceeded ${exceeded} req/s`);
   }
 
-  /** Counts a request of a client. */
+  /** Counts a client's request against a rate limit. */
   count(rate: RateLimitRules, client: ClientIdentity, fields: RequestHeaderLookup): RateLimitDecision {
     const { name, by } = rate;
-    // A request that was being authenticated when the rules changed still uses the old ones.
+    // The limiter may be missing, because a request that was being authenticated when the config changed
+    // still uses the old rules.
     const limiter = this.#limiters.get(name) ?? new RateLimiter(rate, this.#rates);
     // This clock is monotonic and the same in all threads.
     return limiter.take(rateLimitKeyOf(by, client, fields), performance.timeOrigin + performance.now());

@@ -81,8 +81,9 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
   }
 
   /**
-   * With several workers, clients are told to close only once all have closed the port (see `#closeQuiet`).
-   * Otherwise they reconnect to a worker that is closing, and the kernel resets what it has not accepted.
+   * With several workers, clients are told to close their connections only once all workers have stopped
+   * listening (see `#closeQuiet`). Otherwise a client could reconnect to a worker that is closing, and the
+   * kernel resets connections that the worker has not accepted.
    */
   startDraining(): void {
     if (this.#options.activeConfig.options.sharing.workers === 1) this.isDraining = true;
@@ -107,7 +108,10 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
     this.#options.activeConfig.options.pool.close();
   }
 
-  /** Only quiet connections are closed, so that a request in transit is still served. */
+  /**
+   * Closes only the connections that have no request in flight and receive no bytes for `quietMs`, so that a
+   * request in transit is still served.
+   */
   #closeQuiet(quietMs: number): void {
     const seen = new Map([...this.#clients].map((client) => [client, client.socket.bytesRead]));
     this.#closing = this.#clock.setTimer(quietMs, () => {

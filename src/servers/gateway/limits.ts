@@ -1,4 +1,4 @@
-/** Limits of connections. Those of requests are in the config. */
+/** The gateway's connection limits. Per-request limits are in the gateway config. */
 export const limits = {
   /**
    * A request body up to this size is buffered until the response arrives, so that it can be retried on
@@ -28,13 +28,15 @@ export const limits = {
   workersMax: 64,
   /** The timeout for collecting the other workers' metrics. */
   metricsTimeoutMs: 500,
-  /** A worker that has failed is started again after this. */
+  /** The delay before a failed worker is restarted. */
   workerRestartMs: 500,
 
-  /** Idle connections to an instance are closed after this, which is sooner than a service closes them. */
+  /**
+   * The idle timeout of connections to an instance. It is shorter than a service's own keep-alive timeout.
+   */
   upstreamIdleMs: 4_000,
   connectTimeoutMs: 500,
-  /** Interim (1xx) responses before the final one. */
+  /** The maximum number of interim (1xx) responses before the final response. */
   interimResponsesMax: 32,
   /** The maximum size of one read from an instance. A connection's buffer grows to this only if needed. */
   readBytes: 64 * 1024,

@@ -305,7 +305,7 @@ const pathOf = ({ reader }: ClientConnection): string =>
 
 const claimedUser = (user: string | undefined): string => (user === undefined ? '' : `x-user: ${user}\r\n`);
 
-/** Whether a browser requests the page at a bare prefix, without a trailing slash. */
+/** Whether a browser is requesting an HTML page at the route's prefix itself, without a trailing slash. */
 function isForPage({ reader }: ClientConnection): boolean {
   const { head, method } = reader;
   return method === 'GET' && /\btext\/html\b/i.test(head.valueOf('accept') ?? '');

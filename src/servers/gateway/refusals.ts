@@ -7,7 +7,10 @@ import type { GatewayResponse } from './forward/own-response.ts';
 /** The format of the gateway's own errors, which the route selects. */
 export type ErrorBodyFormat = 'envelope' | 'detail';
 
-/** An error in both styles. The exact text of `detail` is a contract with older clients. */
+/**
+ * An error that the gateway generates, with the fields for both error body formats. The exact text of
+ * `detail` is a contract with older clients.
+ */
 export interface GatewayRefusal {
   readonly status: number;
   readonly message: string;

@@ -54,7 +54,10 @@ async function throughGateway(ports, { idempotent, attemptTimeoutMs }) {
   return createFetchClient(registerApi(false), { baseUrl: running.address });
 }
 
-/** Starts two instances that treat the first request in one way, and respond with `status` to later ones. */
+/**
+ * Starts two instances that handle the first request with `treatFirst`, and respond to later requests with
+ * `status`.
+ */
 async function firstThen(treatFirst, status) {
   const seen = [];
   const serve = (request, response) => {

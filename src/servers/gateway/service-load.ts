@@ -29,7 +29,9 @@ export class ServiceLoadTracker {
     if (!isSame) this.#limit = limitOf(rules);
   }
 
-  /** Whether a request is admitted whose route may use this share of the capacity. */
+  /**
+   * Whether a request can be admitted, given the fraction of the service's capacity that its route may use.
+   */
   hasRoom(share: number): boolean {
     const limit = this.#limit;
     if (share === 1 && limit === undefined) return true;

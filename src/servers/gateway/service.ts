@@ -29,7 +29,10 @@ import { GatewayWorkerPool } from './workers/workers.ts';
 export interface RevocationStore {
   /** Resolves when the other gateway instances have had time to read the revocation. */
   add(user: string, untilMs: number): Promise<void>;
-  /** Resolves when the stored revocations have been passed to `apply`. Later ones follow. */
+  /**
+   * Passes all stored revocations to `apply`, and then resolves. Revocations that are added later are passed
+   * to `apply` too.
+   */
   follow(apply: (user: string, untilMs: number) => void): Promise<void>;
 }
 
@@ -57,9 +60,11 @@ export function gatewayService(
   let current: ActiveGatewayConfig | undefined;
   return defineService({
     name: 'gateway',
-    // It registers, so that services find its keys and send it revocations.
+    // The gateway registers in the service registry, so that services can fetch its keys and send it
+    // revocations.
     announce: options.isFurtherWorker !== true,
-    // The idle period is longer than a service's, because clients are further away and get no drain notice.
+    // While draining, the gateway waits longer than a service before it closes idle connections, because its
+    // clients are further away and are not notified of the drain.
     limits: { drainQuietMs: 300 },
     upstreams: rules.upstreams,
     addresses: () => rules.addresses,
@@ -162,7 +167,10 @@ function warnOfChangedUrls(atStart: GatewayRules, next: GatewayRules, log: Logge
   log.warn({ error: "A change to a service's url takes effect when the gateway restarts." });
 }
 
-/** Returns now, or an earlier time if the revocation is reported late. Later tokens stay valid. */
+/**
+ * Returns the issue time up to which tokens are revoked: the given time if it is in the past, and otherwise
+ * now. Tokens issued later stay valid.
+ */
 function revokedUntilMs(given: unknown, clock: Clock): number {
   if (given === undefined) return clock.wallMs();
   if (typeof given === 'string' && /^\d{1,15}$/.test(given)) return Math.min(Number(given), clock.wallMs());

@@ -19,7 +19,10 @@ export class UnreadWatchFrameTracker {
     return this.#bytes;
   }
 
-  /** `service` is the one watched. Each hold needs its `release`. */
+  /**
+   * Records that a watcher of `service` has yet to read this frame. Each call must be paired with a
+   * `release`.
+   */
   hold(frame: WatchFrame, service: string | undefined): EncodedFrame {
     const key = keyOf(frame, service);
     const known = this.#frames.get(key);
@@ -42,7 +45,8 @@ export class UnreadWatchFrameTracker {
 }
 
 /**
- * Frames with the same key are equal, because a position identifies one state and the change that led to it.
+ * Returns a frame's deduplication key. Frames with the same key are equal, because a position in the
+ * registry's change history identifies one state and the change that led to it.
  */
 function keyOf(frame: WatchFrame, service: string | undefined): string {
   const key = `${frame.type} ${formatPosition(frame.position)}`;

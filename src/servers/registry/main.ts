@@ -3,8 +3,8 @@ import { runService } from '../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { registryService } from './service.ts';
 
-// Writes the compile cache now. `up` starts the other processes once this one is ready, so on a first start
-// they find most of their code cached, and do not all write the same files when they exit.
+// Writes the compile cache now. `holdfast up` starts the other processes once the registry is ready, so on a
+// first start they find most of their code cached, and do not all write the same files when they exit.
 flushCompileCache();
 
 await runService(registryService(), {

@@ -11,15 +11,21 @@ import type { RegistrationStore } from './classic/enrolments.ts';
 import { RedisRegistrationStore } from './classic/redis-enrolments.ts';
 
 export interface RegistryStoreSettings {
-  /** How long after its start the registry counts its list as incomplete; a lease by default. */
+  /**
+   * How long after its start the registry treats its instance list as incomplete. The default is one lease
+   * duration.
+   */
   readonly warmingMs?: number | undefined;
-  /** Changes kept for watchers that resume. */
+  /** The number of changes that are kept so that a watcher can resume after reconnecting. */
   readonly historyMax?: number | undefined;
 }
 
 export interface OpenedRegistryStore {
   readonly store: RegistryStore;
-  /** Set if the store also keeps classic registrations. Otherwise they are stored separately. */
+  /**
+   * Set if the store also keeps the registrations from `POST /register`. Otherwise they are stored
+   * separately.
+   */
   readonly enrolments: RegistrationStore | undefined;
 }
 

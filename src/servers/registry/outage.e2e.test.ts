@@ -38,7 +38,8 @@ describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
     await until(() => expect(watcher.eventTypes()).toContain('watch-lost'));
     const second = await RegistryUnderTest.start({ port: first.port });
     await until(async () => expect(await listed(second)).toEqual(['a-1', 'a-2']));
-    // Waits for the end of the warm-up, when a view drops unconfirmed instances.
+    // Waits for the end of the restarted registry's warm-up period, after which clients drop the instances
+    // that have not registered again.
     await until(async () => expect((await second.ask('GET', '/v1/services')).body.warming).toBe(false));
     expect(watcher.history.slice(changesBefore)).toEqual([]);
     // The watch stream still delivers changes.

@@ -24,7 +24,7 @@ export class WatchStream {
     this.#frames = frames;
   }
 
-  /** Since when the oldest unread frame waits. */
+  /** The time since which the oldest unread frame has been waiting. */
   get unreadSinceMs(): number | undefined {
     return this.#unread[0]?.sinceMs;
   }

@@ -98,7 +98,8 @@ describe('resuming a watch', () => {
     seen.push(...raw.events.filter(({ event }) => event === 'change' || event === 'snapshot'));
     const snapshots = seen.filter(({ event }) => event === 'snapshot');
     const revisions = seen.filter(({ event }) => event === 'change').map(({ data }) => data.revision);
-    // A watch that broke before its snapshot came has nothing to resume from; the next begins with one.
+    // A watch that broke before its snapshot arrived has no revision to resume from, so the next watch begins
+    // with a snapshot.
     const first = snapshots.at(-1)?.data.revision + 1;
     expect(snapshots.length, `seed ${seed}`).toBe(1);
     expect(revisions, `seed ${seed}`).toEqual(

@@ -23,8 +23,9 @@ export interface ServiceDirectoryOptions {
 }
 
 /**
- * Takes the place of the registry: it tells each service where the others are, and connects them. A service
- * of this process is reached in memory, and one of another `holdfast serve` through that one's port.
+ * Replaces the service registry: it tells each service where the other services are, and connects them. A
+ * service in this process is reached in memory, and a service in another `holdfast serve` process through
+ * that process's port.
  */
 export class ServiceDirectory {
   readonly #options: ServiceDirectoryOptions;
@@ -60,7 +61,7 @@ export class ServiceDirectory {
     };
   }
 
-  /** Hands a connection to a service of this process. Throws if the service does not take any. */
+  /** Hands a connection to a service of this process. Throws if the service does not accept connections. */
   accept(caller: string, name: string, authority: string, socket: MemorySocket): void {
     const service = this.#running.get(name);
     if (service === undefined) throw new Error(`${name} does not run in this process`);
@@ -82,7 +83,10 @@ export class ServiceDirectory {
     return port;
   }
 
-  /** `name` is that of a service, or for another process `service.index` with the index of its URL. */
+  /**
+   * `name` is a service name. For a service in another process it is `service.index`, where the index selects
+   * one of the service's URLs.
+   */
   async #connect(caller: string, name: string, socket: MemorySocket): Promise<void> {
     const { plan, clusterKey } = this.#options;
     const [service = '', index] = name.split('.');

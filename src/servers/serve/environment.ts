@@ -30,9 +30,9 @@ export function configuredEnvVariables(
 }
 
 /**
- * The variables of one service. The environment overrides the config, as under `holdfast run`, except that a
- * service keeps its own database. Its files are where `run` has them if DATA_DIR is set, and else where `up`
- * has them.
+ * Returns the environment variables of one service. The process environment overrides the config, as under
+ * `holdfast run`, except that a service keeps its own database. Data files are located as under `holdfast
+ * run` if DATA_DIR is set, and otherwise as under `holdfast up`.
  */
 export function serviceEnvVariables(spec: ProcessSpec, settings: ProcessSettings): Variables {
   const { environment, dataFolder } = settings;
@@ -51,7 +51,7 @@ export function serviceEnvVariables(spec: ProcessSpec, settings: ProcessSettings
     HOLDFAST_FAULTS: 'off',
     HOLDFAST_BREAK: undefined,
     GATEWAYS: undefined,
-    // Only the gateway has a port, and only its clients need time to move away.
+    // Only the gateway has a port, and only its clients need a drain delay to switch to another instance.
     ...(spec.role === 'service' && { PORT: '0', HOST: undefined, HOLDFAST_DRAIN_DELAY_MS: undefined }),
   };
 }

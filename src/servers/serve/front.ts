@@ -14,7 +14,7 @@ export interface ProcessGatewayOptions {
   /** The config's folder. */
   readonly folder: string;
   readonly hasRoutes: boolean;
-  /** False inside another server, which then terminates TLS. */
+  /** False if the gateway is embedded in another HTTP server, which then terminates TLS. */
   readonly hasPort: boolean;
   readonly variables: Variables;
   readonly clusterKey: string;

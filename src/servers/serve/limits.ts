@@ -3,7 +3,8 @@
  */
 export const limits = {
   /**
-   * How often a process polls for revocations. The process that stores one responds after two such intervals.
+   * How often a process polls for token revocations. The process that stores a revocation waits two such
+   * intervals before it responds, so that all processes have read it.
    */
   revocationPollMs: 200,
   /** The number of revocations that are stored, which equals the number that a gateway keeps in memory. */
@@ -16,7 +17,10 @@ export const limits = {
   signalledNotificationPollMs: 1_000,
   /** A notification is deleted after this long. */
   notificationKeptMs: 60_000,
-  /** Topics that wait to be stored, and topics in one statement. */
+  /**
+   * The maximum number of notification topics that wait to be stored, and the maximum number written in one
+   * statement.
+   */
   unsentTopicsMax: 10_000,
   topicsPerStatementMax: 500,
 

@@ -99,7 +99,10 @@ function headersOf({ rawHeaders }: IncomingMessage, body: Buffer | undefined): s
   return [...kept.flat(), ...length, 'connection', 'close'];
 }
 
-/** Recovers a body that a parser of the other server has read, as far as that loses nothing. */
+/**
+ * Reconstructs a request body that the host server's body parser has already consumed, if that is possible
+ * without loss.
+ */
 function consumedBody(request: IncomingMessage & { body?: unknown; rawBody?: unknown }): Buffer | Error {
   const { headers, body, rawBody } = request;
   const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0;

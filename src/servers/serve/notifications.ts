@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 
 interface Watched {
   readonly wakers: Set<() => void>;
-  /** The token that the topic's row had when it was last seen. */
+  /** The last seen value of the token in the topic's row. Each notification changes the token. */
   token: string | undefined;
 }
 
@@ -56,7 +56,10 @@ export class DatabaseNotificationBus {
     this.#sending ??= this.#storeAll();
   }
 
-  /** One statement at a time stores all the topics that have come up meanwhile. */
+  /**
+   * Stores pending topics with one statement in flight at a time. Each statement batches the topics that were
+   * notified while the previous statement ran.
+   */
   async #storeAll(): Promise<void> {
     while (this.#unsent.size > 0) {
       const topics = [...this.#unsent].slice(0, limits.topicsPerStatementMax);

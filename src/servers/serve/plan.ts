@@ -7,7 +7,10 @@ import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 export interface ServicePlacementPlan {
   /** The first instance of each service that runs here. */
   readonly local: readonly ProcessSpec[];
-  /** Whether this process serves the gateway's routes. A process for separate services does not. */
+  /**
+   * Whether this process serves the gateway's routes. A process that runs only services listed in
+   * `serve.separate` does not.
+   */
   readonly hasRoutes: boolean;
   /** The base URLs of other `holdfast serve` processes, by the services that they run. */
   readonly remote: ReadonlyMap<string, readonly string[]>;
@@ -18,8 +21,8 @@ export interface ServicePlacementPlan {
 const useUp = 'or use holdfast up or holdfast run';
 
 /**
- * Plans the main process, or with `only` a process for separate services. Throws `failed_precondition` with a
- * line for everything in the config that cannot run this way.
+ * Plans the main process or, with `only`, a process that runs only those services from `serve.separate`.
+ * Throws `failed_precondition` with a line for everything in the config that cannot run this way.
  */
 export function planServicePlacement(
   topology: Topology,

@@ -39,7 +39,10 @@ export interface MultiServiceProcessOptions extends Pick<StartOptions, 'onBug'> 
   readonly dataFolder: string;
   readonly host: Host;
   readonly environment: Variables;
-  /** The separate services to run. By default the process runs all others, and the gateway's routes. */
+  /**
+   * The services from the config's `serve.separate` to run. By default the process runs all services that are
+   * not listed there, and the gateway's routes.
+   */
   readonly only?: readonly string[] | undefined;
   /** Where the gateway listens. Without it, the process opens no port. */
   readonly address?: { readonly host: string; readonly port: number } | undefined;
@@ -144,7 +147,7 @@ export class MultiServiceProcess {
       loaded.push([spec, definitions?.get(spec.service) ?? (await loadServiceDefinition(spec, folder))]);
     }
 
-    // They start together, because one may call another as it starts.
+    // The services start concurrently, because one service may call another during its startup.
     const outcomes = await Promise.allSettled(loaded.map((each) => this.#startService(...each)));
     const failures = outcomes.flatMap((outcome, index) =>
       outcome.status === 'rejected' ? [startFailure(must(local[index], 'a service'), outcome.reason)] : [],
@@ -232,7 +235,9 @@ export class MultiServiceProcess {
     return within(this.#options.host.clock, limits.finishWorkMs, finished);
   }
 
-  /** The services keep serving each other until the last request and the last step of all have ended. */
+  /**
+   * The services keep serving each other until all of them have finished their requests and background work.
+   */
   async #drain(timeoutMs: number | undefined): Promise<void> {
     if (this.#front === undefined) await this.#finishWork();
     else await this.#front.drain(timeoutMs);

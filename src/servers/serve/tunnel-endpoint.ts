@@ -16,8 +16,9 @@ import type { ServiceDirectory } from './directory.ts';
 const tunnelTarget = new RegExp(`^${hostedServicesPath}/([a-z0-9-]+)\\?caller=([a-z0-9-]+)$`);
 
 /**
- * Lets holders of the cluster key reach the services of this process through its one port: operators, and
- * services that run separately. Each connection travels as a WebSocket, which platforms' routers pass on.
+ * Lets holders of the cluster key (operators, and services that run separately) reach the services of this
+ * process through its one port. Each connection is tunnelled over a WebSocket, which the routers of hosting
+ * platforms forward.
  */
 export function addTunnelEndpoint(
   app: FastifyInstance,

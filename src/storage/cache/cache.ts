@@ -109,8 +109,8 @@ export class Cache<Value> {
   }
 
   /**
-   * The caller promises to report every change until this time; after it the cache is bypassed. Without a
-   * call the cache is trusted indefinitely. Only the cache's one feed calls this.
+   * The caller promises to report every change until this time, after which the cache is bypassed. If this is
+   * never called, entries are trusted indefinitely. Only the cache's `InvalidationFeed` calls this.
    */
   trustUntil(untilMs: number): void {
     this.#cleared(this.#store.trust(untilMs, this.#clock.nowMs()));

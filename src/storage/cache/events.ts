@@ -7,17 +7,17 @@ export interface CacheEvent {
   readonly entries: number;
 }
 
-/** Events of a source. `subscriber` is the subscriber's address and session. */
+/** Events of an `InvalidationSource`. `subscriber` is the subscriber's address and session. */
 export type SourceEvent =
   | { readonly type: 'link'; readonly event: LinkEvent }
-  /** A subscriber vanished, so publications waited until its lease expired. */
+  /** A subscriber stopped responding, so pending invalidations waited until its lease expired. */
   | { readonly type: 'lapsed'; readonly subscriber: string }
   /** The subscriber gets no lease, because there are `subscribersMax` others. Its cache is bypassed. */
   | { readonly type: 'refused'; readonly subscriber: string }
   /** A subscriber sent a malformed message, which was ignored. */
   | { readonly type: 'garbage'; readonly address: string };
 
-/** Events of a feed. */
+/** Events of an `InvalidationFeed`. */
 export type FeedEvent =
   | { readonly type: 'link'; readonly event: LinkEvent }
   /** The cache is in use. */

@@ -1,6 +1,9 @@
 /** Limits and timeouts of caches and their invalidation protocol. */
 export const limits = {
-  /** The longest that a publication waits for an unresponsive subscriber. */
+  /**
+   * The duration of a cache lease, which is the longest that an invalidation waits for an unresponsive
+   * subscriber.
+   */
   leaseMs: 1_000,
   /**
    * The fraction of a lease, counted from its request, that the holder uses. The rest allows for clock drift.
@@ -21,12 +24,21 @@ export const limits = {
   /** Maximum number of loads in flight that readers share. Beyond it, each read loads by itself. */
   fillsMax: 10_000,
 
-  /** Entries of a shard in memory, and the length of one as JSON. A longer value is not stored. */
+  /**
+   * The maximum number of entries in an in-memory shard, and the maximum length of an entry as JSON. A longer
+   * value is not stored.
+   */
   memoryEntriesMax: 50_000,
   memoryTextLengthMax: 16_384,
-  /** The wait for Redis, redirects included. It leaves a margin below the promised 50 ms for late timers. */
+  /**
+   * The timeout of a Redis command, including redirects. It leaves a margin for late timers below the
+   * promised maximum of 50 ms.
+   */
   redisTimeoutMs: 40,
-  /** The wait for the shard of another instance, which shares its event loop with requests. */
+  /**
+   * The timeout of a request to another instance's shard. It allows for that instance's event loop being busy
+   * with its own requests.
+   */
   linkTimeoutMs: 250,
   /** After this long, an overdue request is abandoned. For Redis, its connection is closed too. */
   stallMsMax: 2_000,
@@ -35,7 +47,7 @@ export const limits = {
   redisUrlsMax: 64,
   /** Commands in flight on one connection. */
   redisCommandsMax: 1_000,
-  /** MOVED and ASK replies that one command follows. */
+  /** The maximum number of MOVED and ASK redirects that one command follows. */
   redirectsMax: 3,
   /** The shortest interval between reloads of a cluster's slot map. */
   slotsRefreshMs: 100,

@@ -9,9 +9,11 @@ import { limits } from './limits.ts';
 export const cacheMessageKinds = {
   /** To the source: requests a lease. It carries the sender's time, which the grant echoes. */
   ask: 1,
-  /** From the source: the echoed time, the lease's length, and the number of the last publication. */
+  /**
+   * From the source: the echoed time, the lease's duration, and the sequence number of the last invalidation.
+   */
   grant: 2,
-  /** From the source: a publication's number, and the changed keys. */
+  /** From the source: an invalidation's sequence number, and the changed keys. */
   told: 3,
   /** To the source: all invalidations up to that number are applied. */
   confirm: 4,

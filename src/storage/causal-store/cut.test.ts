@@ -188,7 +188,8 @@ describe('the view', () => {
     const written = cluster.put('r3', 'a', 1);
     cluster.runFor(30_000);
     expect(cluster.store('r2').view()).toEqual(['r1', 'r2'].map(replicaAddressOf));
-    // Each peer repeats the verdict on every connection, so the report is rate-limited.
+    // Each peer tells the removed replica on every connection that it is fenced, so the `fenced` event is
+    // rate-limited.
     expect(cluster.eventsOf('r3', 'fenced').length).toBe(2);
     expect(cluster.get('r2', 'a', causalTokenOf(written))).toEqual({ kind: 'uncovered' });
     expect(cluster.changeView('r2', 'r3', true)).toEqual({ kind: 'changed' });
@@ -219,7 +220,7 @@ it('keeps a tombstone until all members know of the removal of a replica with an
   cluster.delete('r1', 'k');
   cluster.runFor(8_000);
   alone.mend();
-  // r2 accepts r3's write, which loses. r1 never sees it and removes r3.
+  // r2 accepts r3's write, which loses to a conflicting write. r1 never sees r3's write, and removes r3.
   const cut = cluster.simulation.partition(['r1'], ['r2', 'r3']);
   cluster.runFor(10_000);
   expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'changed' });

@@ -6,7 +6,7 @@ export const limits = {
   causalWaitMs: 50,
   /** Maximum number of waiting requests. Further ones are refused at once. */
   waitingMax: 10_000,
-  /** Maximum total size of their keys and values, in characters. */
+  /** Maximum total size of the keys and values of waiting requests, in characters. */
   waitingCharactersMax: 64 * 1024 * 1024,
   /** How long a write waits for the local disk. A full disk could otherwise block it for ever. */
   durableWaitMs: 2_000,
@@ -18,16 +18,16 @@ export const limits = {
   /** Interval of anti-entropy, the exchange of version vectors. */
   antiEntropyMs: 3_000,
   /**
-   * The first exchange after a partition is delayed by a random multiple of `antiEntropyMs` between these
-   * two.
+   * The first anti-entropy exchange after a partition is delayed by `antiEntropyMs` times a random factor
+   * between this minimum and the maximum below.
    */
   healPeriodsMin: 0.9,
   healPeriodsMax: 1.5,
   /** A link that is silent for longer counts as partitioned. */
   cutMs: 750,
-  /** A member that is silent for longer leaves the view. */
+  /** A member that is silent for longer is no longer considered alive. */
   deadMs: 3_000,
-  /** How long the initial members stay in the view without having been seen. */
+  /** How long the initial members are considered alive before they have first been heard from. */
   graceMs: 10_000,
 
   /** The earliest plausible wall-clock time: 2026-01-01. */
@@ -37,14 +37,11 @@ export const limits = {
    * range of timestamps.
    */
   stampAheadMsMax: 10 * 365 * 24 * 60 * 60_000,
-  /** Maximum entries of a token. A longer one is treated as foreign. */
+  /** Maximum entries of a causal token. A longer token is treated as invalid. */
   tokenEntriesMax: 4_096,
   tokenCharactersMax: 128 * 1024,
 
-  /**
-   * How many claims (reports of applied records) are remembered for each pair of reporting replica and
-   * origin.
-   */
+  /** How many progress reports are remembered for each pair of reporting replica and origin. */
   claimStepsMax: 8,
   /** Interval at which a member reports newly applied records to its peers, when a report is needed. */
   claimEveryMs: 1_000,
@@ -62,7 +59,8 @@ export const limits = {
   /** A join request is repeated after this long without a result. */
   joinMs: 3_000,
   /**
-   * A replica that knows none of the present peers, although they know it, requests to join after this long.
+   * A replica requests to join after this long if it knows none of the reachable peers as members, although
+   * they know it as a member.
    */
   outdatedMs: 2_000,
   /**
@@ -82,7 +80,10 @@ export const limits = {
   gravesSweptMin: 1_024,
   /** Maximum number of current and former members. */
   addressesMax: 65_536,
-  /** Maximum size of a record. With a batch or a snapshot piece before it, it fits into one link message. */
+  /**
+   * Maximum size of a record. A record of this size still fits into one link message after a full batch or a
+   * snapshot piece.
+   */
   recordBytesMax: 3.5 * 1024 * 1024,
   /** Maximum origins accepted from peers, which is the number of starts of all replicas together. */
   originsTakenMax: 128_000,
@@ -91,7 +92,7 @@ export const limits = {
    * `originsTakenMax`, so that no peer can cause the refusal.
    */
   startsMax: 130_000,
-  /** Beyond this, each start warns that the limit is approaching. */
+  /** Once all replicas together have started this often, each start warns that `startsMax` is approaching. */
   startsWarn: 64_000,
   /** Maximum origins in a vector. It exceeds the limits above, since many replicas may start at once. */
   originsMax: 131_072,
@@ -114,25 +115,28 @@ export const limits = {
   /** Maximum keys in one page of a listing. */
   pageKeysMax: 1_000,
 
-  /** Entries scanned for a snapshot in one turn. */
+  /** The number of entries scanned for a snapshot in one event-loop turn. */
   scanEntriesPerTurn: 2_000,
   snapshotChunkBytes: 128 * 1024,
   /** Maximum characters of the values that changed during a scan and are sent in its final step. */
   scanRestCharactersMax: 4 * 1024 * 1024,
-  /** A snapshot's trailer (the last changes, members and claims) is sent in pieces of this size. */
+  /** A snapshot's trailer (the last changes, members and progress reports) is sent in pieces of this size. */
   snapshotPieceBytes: 256 * 1024,
   /** Maximum size of the whole trailer that a peer may send. */
   snapshotEndBytesMax: 64 * 1024 * 1024,
   /**
-   * Maximum size of a chunk. With its length it is one write to a link, and it fits a piece plus any one
-   * value.
+   * Maximum size of a snapshot chunk. A chunk and its length prefix fit into one write to a link, and a chunk
+   * can hold `snapshotPieceBytes` plus any one value.
    */
   snapshotChunkBytesMax: 4 * 1024 * 1024 - 4,
   /** A snapshot is read from the link only while less than this is queued for the disk. */
   stageQueueBytesMax: 4 * 1024 * 1024,
   /** Either side aborts a snapshot transfer that makes no progress for this long. */
   snapshotStallMs: 10_000,
-  /** Records are sent to a peer while less than this is queued: other messages always fit. */
+  /**
+   * Records are sent to a peer only while less than this is queued on its link, so that control messages
+   * always fit.
+   */
   linkQueueBytesMax: 1024 * 1024,
   /**
    * Maximum keys that changed during a scan and are sent in its final step. With more, the scan makes another

@@ -21,8 +21,9 @@ export interface PeerHandshakeMessage {
 }
 
 /**
- * The receiver's judgement of a greeting. `open`: records are exchanged. `rejoin`: the peer must return
- * through a snapshot. `fenced`: an operator has removed it. `foreign`: it is of another group or version.
+ * The receiver's decision on a handshake message. `open`: records are exchanged. `rejoin`: the peer must
+ * rejoin by loading a snapshot. `fenced`: an operator has removed the peer. `foreign`: the peer belongs to
+ * another shard group or format version.
  */
 export type HandshakeVerdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
 
@@ -31,13 +32,13 @@ export interface HandshakeVerdictMessage {
   /** Whether the sender knows the receiver's address as a member. */
   readonly listed: boolean;
   /**
-   * The sender's latest writes to the receiver's membership and to the node at its address. Undefined if the
-   * sender has never heard of the address.
+   * The versions of the latest writes that the sender knows for the receiver's address: to its membership,
+   * and to the node bound to it. Undefined if the sender has never heard of the address.
    */
   readonly presenceBy: MembershipWriteVersion | undefined;
   readonly bindingBy: MembershipWriteVersion | undefined;
   /**
-   * If the peer's disk is an old copy, a record that it once reported as applied but lacked in its greeting.
+   * If the peer's disk is an old copy, a record that it once reported as applied but lacked at its handshake.
    */
   readonly forgotten: CausalRecordId | undefined;
 }
@@ -73,7 +74,7 @@ export function encodeHandshakeMessage(greeting: PeerHandshakeMessage): Uint8Arr
   return writer.take();
 }
 
-/** Returns undefined for a greeting of another format version, without reading the rest. */
+/** Returns undefined for a handshake message of another format version, without reading the rest of it. */
 export function decodeHandshakeMessage(bytes: Uint8Array): PeerHandshakeMessage | undefined {
   const reader = new ByteReader(bytes);
   if (reader.varint() !== wireVersion) return undefined;

@@ -202,7 +202,7 @@ describe('replicas that move to other addresses', () => {
     const cluster = CausalStoreTestCluster.ready(3);
     const old = cluster.host('r1').diskImage();
     cluster.put('r1', 'k', 1, '', 3);
-    // By now every replica has received r1's claim of that write.
+    // By now every replica has received r1's progress report that covers the write.
     cluster.runFor(5_000);
     cluster.moveTo(9_090, () => cluster.host('r1').replaceDisk(old));
     expectTogether(cluster, 'with an old copy');

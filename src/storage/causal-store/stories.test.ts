@@ -3,7 +3,10 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { causalStoreWalkthroughs } from './testing/stories.ts';
 
-/** `UPDATE_STORIES=1 npm test -- src/storage/causal-store` rewrites them. Review the diff. */
+/**
+ * `UPDATE_STORIES=1 npm test -- src/storage/causal-store` regenerates the stored walkthroughs. Review the
+ * diff.
+ */
 const mustUpdate = process.env.UPDATE_STORIES === '1';
 
 it.each(Object.entries(causalStoreWalkthroughs))('story %s matches its recorded trace', (name, tell) => {

@@ -23,7 +23,7 @@ const kinds = {
 
 const kept = new ByteWriter(64 * 1024);
 
-/** The default writer is the one for long-lived records. */
+/** Encodes a record. By default it uses the shared buffer for long-lived records. */
 export function encodeRecord(record: StoreRecord, writer: ByteWriter = kept): Uint8Array {
   writer.u8(kindOf(record));
   writer.varint(record.group);

@@ -24,7 +24,10 @@ export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind'>
   readonly telemetry: DatabaseTelemetry;
   readonly catalog: ColumnCatalog;
   readonly loadCatalog: () => Promise<void>;
-  /** The caller reads the catalog itself once it has changed the schema. */
+  /**
+   * Skips the automatic reload of the column catalog, for a caller that reloads it itself after changing the
+   * schema.
+   */
   readonly skipsCatalog?: boolean | undefined;
   /** Warns of differences from PostgreSQL. Set only on SQLite. */
   readonly differences: PostgresDifferenceChecker | undefined;
@@ -43,7 +46,10 @@ export class KyselyConnection implements DatabaseConnection {
   readonly #options: ConnectionOptions;
   #isRetried = false;
   #session: TransactionSession | undefined;
-  /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
+  /**
+   * A failed statement fails the whole transaction on both SQLite and PostgreSQL, even if the caller catches
+   * the error.
+   */
   #failure: unknown;
   #hasHandlerStatement = false;
   /** The catalog to restore if a transaction that changed the schema does not commit. */

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { TransactionConflictThrottle } from './contention.ts';
 import { limits } from './limits.ts';
 
-/** Its timers fire only when the test says so. */
+/** Creates a conflict throttle whose timers fire only when the test triggers them. */
 function stage() {
   const timers = new Set<() => void>();
   const delaysMs = [];
@@ -19,7 +19,10 @@ function stage() {
   const succeed = (count) => {
     for (let index = 0; index < count; index++) take()('other');
   };
-  /** Leaves its turns open, so it ends a test. */
+  /**
+   * Measures the current concurrency limit. It never releases the slots that it takes, so it must be the last
+   * call of a test.
+   */
   const limit = () => Array.from({ length: 50 }, () => take()).findIndex(mustWait);
   return { take, conflict, succeed, limit, timers, delaysMs };
 }

@@ -107,8 +107,8 @@ class Throttle {
   }
 
   /**
-   * Records a conflict. At a limit of one, it suggests that a slow transaction outlasted its time slot, so
-   * the slot is lengthened.
+   * Records a conflict. At a concurrency limit of one, a conflict suggests that a slow transaction lost its
+   * slot by timeout, so that timeout is lengthened.
    */
   #conflictedInTurn(): void {
     if (this.#limit === 1) this.#turnMs = Math.min(2 * this.#turnMs, limits.throttledTurnMsMax);

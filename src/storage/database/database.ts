@@ -37,7 +37,7 @@ export class Database<Tables> extends Kysely<Tables> {
   readonly #props: KyselyInstanceProps;
   readonly #exclusive: KyselyInstanceProps;
   readonly #parts: TransactionDependencies;
-  /** The migration history's `total`, as read just before the catalog was last loaded. */
+  /** The sum of all owners' schema versions, as read just before the column catalog was last loaded. */
   #catalogTotal: number | undefined;
 
   /** Applications get an instance from `defineService` or `openDatabase`. */

@@ -24,7 +24,10 @@ export interface KyselyInstanceProps extends KyselyProps {
   connect(): KyselyConnection;
 }
 
-/** Returns the props of a Kysely instance that sends its statements to an engine. */
+/**
+ * Returns the constructor properties of a Kysely instance that sends its statements to a `DatabaseEngine`
+ * (SQLite or PostgreSQL).
+ */
 export function kyselyPropsOf(
   options: ConnectionOptions,
   plugins: KyselyPlugin[] = [],

@@ -10,7 +10,10 @@ export type PlatformStatementKind = 'ordinary' | 'lease' | 'deferred';
 export interface SqlStatement {
   readonly sql: string;
   readonly parameters: readonly unknown[];
-  /** For a library that converts values itself. Arrays keep columns of the same name apart. */
+  /**
+   * Returns rows unconverted, for a library that converts values itself. `arrays` keeps columns of the same
+   * name apart.
+   */
   readonly rawRows?: 'arrays' | 'objects' | undefined;
   /** Set if the statement is the platform's own, and must not depend on a handler's settings. */
   readonly bookkeeping?: PlatformStatementKind | undefined;
@@ -33,7 +36,7 @@ export interface BeginTransactionOptions extends TransactionSettings {
   readonly kind?: 'exclusive' | 'migration' | 'rebuild' | 'migration lock' | undefined;
   /** Whether the transaction runs again after a transient failure. */
   readonly isRetried?: boolean | undefined;
-  /** Whether it goes ahead of the transactions that wait for a connection. */
+  /** Whether this transaction goes ahead of the other transactions that wait for a connection. */
   readonly isUrgent?: boolean | undefined;
 }
 
@@ -64,7 +67,7 @@ export interface DatabaseEngine {
    * has no sessions.
    */
   reserve?: (() => Promise<DatabaseEngine>) | undefined;
-  /** Reads again what the engine knows of the schema. */
+  /** Reloads the cached information about the database schema. */
   schemaChanged?(): Promise<void>;
   settled(): Promise<void>;
   /** Whether writes are accepted, as far as is known. */

@@ -33,7 +33,10 @@ export interface Enqueuer {
     payloads: readonly NoInfer<Payload>[],
     options?: Omit<EnqueueOptions, 'key' | 'replace'>,
   ): Promise<string[]>;
-  /** Removes the waiting job with this key, or returns false. One that is running is not retried. */
+  /**
+   * Removes the waiting job with this key, or returns false. A job with this key that is already running is
+   * not retried.
+   */
   cancelJob(job: Enqueueable, key: string): Promise<boolean>;
 }
 

@@ -9,8 +9,9 @@ export const limits = {
   /** The pause between attempts starts at 1 ms and doubles up to this. */
   backoffMsMax: 64,
   /**
-   * The highest concurrency limit of a throttled kind of transaction. The first conflict sets half of it, and
-   * beyond it the throttle is removed.
+   * The highest concurrency limit for a kind of transaction that is throttled because of conflicts. The first
+   * conflict sets the limit to half of this value. When the limit grows beyond this value, the throttle is
+   * removed.
    */
   throttledConcurrencyMax: 8,
   /**
@@ -45,7 +46,7 @@ export const limits = {
   /** How long a migration waits for a lock on PostgreSQL, and the mean pause before it tries again. */
   migrationLockMs: 250,
   migrationPauseMs: 1_000,
-  /** Distinct warnings that a database reports. */
+  /** The maximum number of distinct warnings that a database reports. */
   warningsMax: 200,
   /** Characters of a statement that a span, an error or a warning records. */
   spanStatementLengthMax: 2_000,
@@ -53,14 +54,14 @@ export const limits = {
   slowQueryMs: 1_000,
   slowQueryQuietMs: 60_000,
   /**
-   * How many statements have their durations kept, and how many are listed. When the table is full, the
-   * faster half is dropped.
+   * How many statements have their durations tracked, and how many are listed. When the first limit is
+   * reached, the faster half of the statements is dropped.
    */
   timedStatementsMax: 500,
   slowestStatementsMax: 10,
   /**
-   * How many characters of a statement identify it in the table of durations. Matching far more overflows the
-   * stack.
+   * How many characters of a statement identify it in the duration statistics. Running a regular expression
+   * on far more would overflow the stack.
    */
   timedStatementLengthMax: 1_000_000,
   /** The total text length of the prepared statements that a connection keeps. */
@@ -68,7 +69,7 @@ export const limits = {
 
   /** SQLite: how long a write waits for the write lock. */
   busyMs: 2_000,
-  /** SQLite: bounds of the search for differences from PostgreSQL. */
+  /** SQLite: limits of the checker that warns of statements that would behave differently on PostgreSQL. */
   checkedStatementsMax: 2_000,
   checkedStatementLengthMax: 4_000,
   checksPerStatementMax: 100,
@@ -76,11 +77,14 @@ export const limits = {
   /** SQLite: how long a storage error makes the service unready, unless a write succeeds sooner. */
   storageErrorMs: 5_000,
 
-  /** Hosts in `DATABASE_URL`. */
+  /** The maximum number of hosts in `DATABASE_URL`. */
   serversMax: 16,
   /** Pooled connections from one instance to one server, by default. Health checks use one more. */
   connectionsMax: 10,
-  /** Further connections while the pool is in use: for the leases of jobs, of consumers and of sagas. */
+  /**
+   * Extra connections that may be opened while the pool is exhausted, only for the leases of jobs, consumers
+   * and sagas.
+   */
   leaseConnectionsMax: 3,
   /**
    * The pool size and the lease connections, for all services of one process together. With the health-check
@@ -88,7 +92,10 @@ export const limits = {
    */
   sharedConnectionsMax: 7,
   sharedLeaseConnectionsMax: 1,
-  /** Shared connections that are kept free for services that have none. */
+  /**
+   * The maximum number of connections in a shared pool that are kept free for services that currently hold no
+   * connection.
+   */
   connectionsKeptFreeMax: 3,
   /** How long to wait for a new connection, and for the response to a health check. */
   connectTimeoutMs: 1_500,
@@ -109,6 +116,9 @@ export const limits = {
   probeWithoutPrimaryMs: 100,
   /** How long a read waits for replicas to catch up before it goes to the primary. */
   replicaWaitMs: 50,
-  /** WAL positions that are kept to measure lag and to serve stale reads: ten minutes of health checks. */
+  /**
+   * The number of WAL positions that are kept to measure lag and to serve stale reads. It covers ten minutes
+   * of health checks.
+   */
   positionsMax: 1_200,
 } as const;

@@ -82,10 +82,12 @@ export async function openDatabaseOnEngine<Tables = AnyTables>(
   return database;
 }
 
-/** A simulation replaces `open`, to put faults between a database and its engine. */
+/**
+ * A simulation replaces `open`, to inject faults between a `Database` and its SQLite or PostgreSQL backend.
+ */
 export const engineFactory = { open: openDatabaseEngine };
 
-/** Only the engine that is used is loaded. */
+/** Opens the SQLite or PostgreSQL backend. Only the code of the backend in use is loaded. */
 export async function openDatabaseEngine(
   place: DatabasePlace,
   options: OpenOptions<AnyTables>,

@@ -2,7 +2,10 @@
 export interface StatementClassification {
   /** The first keyword in upper case, or `OTHER`. Metrics and spans are labelled with it. */
   readonly name: string;
-  /** Outside a transaction a `read` is simply repeated, and a `write` gets a transaction of its own. */
+  /**
+   * Outside a transaction, a failed `read` can simply be retried, and a `write` is wrapped in a transaction
+   * of its own.
+   */
   readonly kind: 'read' | 'write' | 'other';
 }
 

@@ -9,9 +9,9 @@ export type DatabasePlace = { readonly url: string } | { readonly file: string }
 export const inMemoryPath = ':memory:';
 
 /**
- * Returns the place that the environment gives a service: `DATABASE_URL`, else `DATABASE_FILE`, else
- * `<service>.sqlite` in the folder that its instances share.
- * Throws `invalid_argument` for a malformed URL.
+ * Returns the database location that the environment gives a service: `DATABASE_URL`, else `DATABASE_FILE`,
+ * else `<service>.sqlite` in the folder that its instances share. Throws `invalid_argument` for a malformed
+ * URL.
  */
 export function databasePlace(
   service: string,

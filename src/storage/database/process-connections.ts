@@ -11,7 +11,7 @@ export interface ProcessConnectionsLease<Value> {
 
 /** @internal The connections of one process, which all of its services with the same URL use together. */
 export class ProcessConnections {
-  /** In this database, a service that has no tables yet gets a schema of its own. */
+  /** The URL of the database in which each service that has no tables yet gets its own schema. */
   readonly urlWithSchemas: string | undefined;
   readonly #byUrl = new Map<string, Shared>();
 

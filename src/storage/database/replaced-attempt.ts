@@ -2,8 +2,9 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { currentContext } from '../../network/calls/serving/index.ts';
 
 /**
- * Returns an error if the current request's caller has got a success from another attempt. The caller may
- * have written again since, and a commit would undo that.
+ * Returns an error if the caller has already received a successful response from another attempt of the
+ * current request. The caller may have written again since, and committing this attempt would overwrite that
+ * write.
  */
 export function supersededAttemptError(): HoldfastError | undefined {
   if (currentContext()?.isReplaced !== true) return undefined;
@@ -14,8 +15,8 @@ export function supersededAttemptError(): HoldfastError | undefined {
 }
 
 /**
- * Throws if another attempt has replaced this request. It is called before a write that commits by itself,
- * publishes or enqueues.
+ * Throws if the caller has already received a successful response from another attempt of this request. It is
+ * called before an autocommit write, a publish or an enqueue.
  */
 export function throwIfAttemptSuperseded(): void {
   const error = supersededAttemptError();

@@ -31,7 +31,7 @@ export class Semaphore {
   readonly #options: SemaphoreOptions;
   readonly #waiting = new Set<Waiter>();
   readonly #urgent = new Set<Waiter>();
-  /** Has only the holders that have a permit. */
+  /** The number of permits that each service holds. Services that hold no permit have no entry. */
   readonly #heldCountBy = new Map<PermitHolder, number>();
   #heldCount = 0;
 
@@ -67,7 +67,7 @@ export class Semaphore {
     }
   }
 
-  /** Ends every wait without a permit. */
+  /** Wakes all waiting callers without granting them a permit. */
   dismissWaiters(): void {
     for (const waiter of [...this.#urgent, ...this.#waiting]) this.#wake(waiter, false);
   }

@@ -46,8 +46,8 @@ export function normalizedSqlOf(sql: string): string {
 }
 
 /**
- * Matches the comments and quoted parts that end at the same place in every dialect or, failing that, the
- * start of any other quote or comment.
+ * Matches the comments and quoted parts that every SQL dialect delimits in the same way. For any other quote
+ * or comment, it matches only the opening characters.
  */
 const quotedOrAmbiguous = new RegExp(
   [

@@ -30,7 +30,7 @@ export class StatementQueue implements ConnectionProvider {
     }
   }
 
-  /** Refuses further statements, and waits for those that were not awaited. */
+  /** Rejects further statements, and waits for running statements that the caller did not await. */
   close(end: 'commit' | 'rollback'): Promise<void> | undefined {
     this.#end = end;
     return this.#last;

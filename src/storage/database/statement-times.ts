@@ -64,8 +64,8 @@ export class StatementTimer {
   }
 
   /**
-   * The platform's own statements are left out, since they would hide the application's, which its developer
-   * can change.
+   * Returns the slowest statements. The platform's own statements are omitted, because they would crowd out
+   * the application's statements, which are the ones a developer can change.
    */
   slowest(): StatementTimes[] {
     const entries = [...this.#byShape.values()]

@@ -95,7 +95,8 @@ export class DatabaseTelemetry {
       const endedAtMs = this.#clock.nowMs();
       const durationMs = endedAtMs - startMs;
       this.#durations?.of(system, name, errorType).record(durationMs / 1_000);
-      // Quick migrations and savepoints would crowd the application's queries out of the list.
+      // Other kinds of statement, such as migrations and savepoints, are recorded only if slow, so that they
+      // do not crowd the application's queries out of the statement statistics.
       if (kind !== 'other' || this.statements.isSlow(durationMs))
         this.statements.record(sql, durationMs, endedAtMs);
       const attributes = (): Attributes => ({
@@ -145,7 +146,7 @@ export class DatabaseTelemetry {
   }
 }
 
-/** The SQLSTATE or the engine's error code where there is one. */
+/** Returns the error's type for telemetry: its SQLSTATE or SQLite error code, if it has one. */
 function errorTypeOf(error: unknown): string {
   const source = error instanceof HoldfastError ? (error.cause ?? error) : error;
   const { code, errcode } = source as { code?: unknown; errcode?: unknown };

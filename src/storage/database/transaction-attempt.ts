@@ -14,20 +14,29 @@ import { StatementQueue } from './statement-queue.ts';
 
 /** How the platform prepares a transaction that it hands to a handler. */
 export interface TransactionHooks {
-  /** Names the transactions that run the same code. The default is the text of the callback. */
+  /**
+   * A key that groups the transactions that run the same code, for conflict throttling. The default is the
+   * callback's source text.
+   */
   readonly kind?: string;
   /** The transaction begins with its first statement, and holds no lock and no connection until then. */
   readonly isLazy?: boolean;
   /** Runs when the transaction has begun, before any other statement. */
   first?(tx: Queryable): Promise<void>;
-  /** Runs while the transaction waits for a connection. The transaction goes on when both have ended. */
+  /**
+   * Runs while the transaction waits for a connection. The transaction continues once this hook has finished
+   * and the connection is available.
+   */
   whileWaiting?(connected: Promise<void>): Promise<void>;
 }
 
 interface AttemptOptions extends TransactionHooks {
   readonly props: KyselyInstanceProps;
   readonly settings: TransactionSettings;
-  /** The conflict throttles, or undefined for a transaction that cannot lose a conflict to a later one. */
+  /**
+   * Throttles transactions that conflict with each other. Undefined for a transaction that cannot be aborted
+   * by a conflict with a later transaction.
+   */
   readonly contention: TransactionConflictThrottle | undefined;
   kindOf(): string;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
@@ -72,8 +81,8 @@ export class TransactionAttempt<Tables> {
       const connection = await this.#begun;
       await connection?.rollback();
 
-      // Prefer the transient failure, because the callback may have wrapped a conflict in another error or
-      // turned it into a refusal.
+      // Prefer the transient failure, because the callback may have wrapped a transaction conflict in another
+      // error or converted it to an application-level rejection.
       throw connection?.transientFailure ?? withoutDrizzleWrapper(error);
     }
   }
@@ -105,8 +114,8 @@ export class TransactionAttempt<Tables> {
     await begin();
     if (wasThrottled || !contention.isThrottled(kindOf)) return;
 
-    // Throttling started while this transaction was waiting for its connection, so it rolls back and queues
-    // like later ones.
+    // Conflict throttling started while this transaction was waiting for its connection, so it rolls back and
+    // joins the throttle's queue like later transactions.
     await connection.rollback();
     this.#endTurn('other');
     this.#endTurn = await contention.takeTurn(kindOf);

@@ -41,7 +41,7 @@ export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & Enqueu
 /** @internal Stores published events. `holdfast/events` implements it. */
 export interface Outbox {
   add(tx: Queryable, event: Publishable, payloads: readonly unknown[]): Promise<void>;
-  /** Called after a transaction that has published may have committed. */
+  /** Called when a transaction that published events has committed, or may have committed. */
   committed(): void;
 }
 

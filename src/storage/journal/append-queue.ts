@@ -9,7 +9,7 @@ export interface AppendsOptions {
   readonly clock: Clock;
   /** Undefined without persistence, in which case appends count as durable without being written. */
   readonly journal: Journal | undefined;
-  /** Called with the number of further appends that have become durable. */
+  /** Called with the number of appends that have become durable since the previous call. */
   readonly onDurable: (appends: number) => void;
   readonly onRefusing: (refusing: Refusing) => void;
 }
@@ -72,7 +72,8 @@ export class AppendQueue {
 
   #notify(): void {
     const refusing = this.#refused.length === 0 ? undefined : this.#options.journal?.refusing;
-    // A stopped journal accepts nothing more, and there is no core left to notify.
+    // A stopped journal accepts no more records, and the protocol's state machine has stopped too, so it is
+    // not notified.
     const reason = refusing === 'stopped' ? undefined : refusing;
     if (reason === this.#refusing) return;
     this.#refusing = reason;

@@ -51,7 +51,8 @@ export class GroupCommit {
   }
 
   /**
-   * Whether a write into allocated space failed for lack of space, as it can on a copy-on-write file system.
+   * Whether writes are blocked because a write into preallocated space failed on a full disk, as it can on a
+   * copy-on-write file system.
    */
   get held(): boolean {
     return this.#retry !== undefined;
@@ -101,8 +102,8 @@ export class GroupCommit {
   }
 
   /**
-   * Closes the segment of the last write unless more goes to it. A removed file keeps its space while it is
-   * open.
+   * Closes the segment of the last write unless further records will be written to it. A deleted file keeps
+   * its disk space while it is open.
    */
   *closeWritten(open: JournalSegment | undefined): DiskCoroutine<void> {
     const segment = this.#segment;
@@ -127,7 +128,7 @@ export class GroupCommit {
     return batch;
   }
 
-  /** Writes at the end of this turn, so that all of the turn's appends share the write. */
+  /** Writes at the end of this event-loop turn, so that all appends made in the turn share one write. */
   #writeSoon(): void {
     if (this.#due !== undefined || this.#current !== undefined || this.#waiting.length === 0) return;
     this.#due = this.#options.clock.setTimer(0, () => {

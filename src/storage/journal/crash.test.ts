@@ -66,7 +66,8 @@ describe('a journal crash at any moment', () => {
           crashes++;
         }
       }
-      // This many crashes interrupt every operation, and its completion too.
+      // This many crash points are enough to interrupt every disk operation, both while it runs and at its
+      // completion.
       expect(crashes).toBeGreaterThan(200);
     },
   );

@@ -24,7 +24,8 @@ export type JournalEvent =
   | { readonly type: 'snapshot-failed'; readonly position: number; readonly failure: DiskFailure }
   | { readonly type: 'damage'; readonly damage: Damage }
   /**
-   * The disk has no space, or the process no descriptor. The journal retries, and reports `room` on success.
+   * The disk is full, or the process has run out of file descriptors. The journal retries, and reports a
+   * `room` event on success.
    */
   | { readonly type: 'full' }
   | { readonly type: 'room' }

@@ -75,7 +75,8 @@ describe('a failed journal write', () => {
     const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { segmentBytes: 1024, disk });
     await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
-    // The next segment is ready. Two of these records go into the current one, and the others into the next.
+    // The next segment is ready. Two of these records go into the current segment, and the remaining records
+    // into the next segment.
     at.simulation.runFor(1000);
     for (const label of recordLabels(6, 10))
       opened.journal.append(textRecord(label, 100), () => expect.unreachable());
@@ -243,7 +244,8 @@ describe('a journal on a full disk', () => {
     let opened = await openTestJournal(at, { segmentBytes: 1024 });
     at.host.setDiskFull(true);
     const told: string[] = [];
-    // Eight records fit into the first segment. The lack of space for the next is not known yet.
+    // Eight records fit into the first segment. The journal has not yet found that the disk lacks space for
+    // the next segment.
     for (const label of recordLabels(0, 12)) {
       expect(opened.journal.append(textRecord(label, 100), () => told.push(label))).toBe(true);
     }

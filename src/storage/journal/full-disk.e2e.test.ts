@@ -163,7 +163,8 @@ describe('a journal on a nearly full disk', () => {
     const at = simulatedJournalFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
     const opened = await openTestJournal(at, { segmentBytes });
     let durable = 0;
-    // Eight records fit into the first segment. The lack of space for the next is not known yet.
+    // Eight records fit into the first segment. The journal has not yet found that the disk lacks space for
+    // the next segment.
     for (const label of recordLabels(0, 10))
       opened.journal.append(textRecord(label, 4000), () => durable++);
     await at.until(() => durable === 10, 'all are durable');

@@ -81,7 +81,10 @@ export class OpenedJournal implements Journal {
   #position: number;
   #bytesSinceSnapshot: number;
   #refusing: Refusal | undefined;
-  /** Where the next record goes, if it fits. Undefined until there was space for the first segment. */
+  /**
+   * The segment that receives the next record, if it fits. Undefined until the disk has had space for the
+   * first segment.
+   */
   #segment: JournalSegment | undefined;
   #snapshotInProgress = false;
   #snapshotEnded: (() => void) | undefined;
@@ -170,7 +173,8 @@ export class OpenedJournal implements Journal {
     const bytesBefore = this.#bytesSinceSnapshot;
     const startedMs = clock.nowMs();
     const next = source(position);
-    // The preallocator stops retrying during the snapshot, which may free the space that it lacks.
+    // Suspend the preallocator's retries during the snapshot, because the snapshot may free the disk space
+    // that the preallocator needs.
     this.#preallocator.yields = true;
     runDiskCoroutine(this.#makeSnapshot(position, next), (outcome) => {
       this.#snapshotInProgress = false;
@@ -227,7 +231,8 @@ export class OpenedJournal implements Journal {
 
   #abortReason(position: number): DiskFailure | undefined {
     if (this.#stopped) return { kind: 'closed', message: 'The journal is closed.' };
-    // Avoids a deadlock: the snapshot waits for the records, and they wait for the space that it holds.
+    // Abort the snapshot to avoid a deadlock: it waits for earlier records to become durable, while those
+    // records wait for the disk space that the snapshot occupies.
     const inVain =
       (this.#preallocator.holdsRecords || this.#commit.held) && this.#commit.isKeptWaiting(position);
     return inVain

@@ -14,8 +14,8 @@ export const limits = {
   /** Size of one read during recovery, unless a record is larger. */
   readBytes: 1024 * 1024,
   /**
-   * The bytes of a snapshot that are read from its source and written in one event-loop turn, before other
-   * work gets to run.
+   * The number of snapshot bytes that are read from the source and written in one event-loop turn, before
+   * other work gets to run.
    */
   snapshotTurnBytes: 256 * 1024,
   /**

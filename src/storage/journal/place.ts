@@ -7,7 +7,7 @@ export interface JournalLocation {
   readonly folder: string;
 }
 
-/** Opens a file of the journal for the duration of some steps. */
+/** Opens a journal file, runs the given disk operations on it, and closes it. */
 export function* withFile<T>(
   place: JournalLocation,
   name: string,

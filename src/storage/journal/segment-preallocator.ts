@@ -23,7 +23,7 @@ export class SegmentPreallocator {
   #nextNumber: number;
   /** The next segment, which is ready or being created. */
   #next: JournalSegment | undefined;
-  /** The segment being created, whether or not it has been taken. */
+  /** The segment being created, whether or not `take` has already returned it. */
   #making: JournalSegment | undefined;
   /** A disk operation is in flight. It is false while waiting to retry on a full disk. */
   #isInProgress = false;
@@ -49,7 +49,7 @@ export class SegmentPreallocator {
     return this.#full || this.#isShrunk;
   }
 
-  /** Whether the disk also lacks space for the records already assigned to that segment. */
+  /** Whether the disk lacks space even for the records already assigned to the segment being created. */
   get holdsRecords(): boolean {
     return this.#full && this.#making !== undefined && this.#making.usedBytes > 0;
   }
@@ -67,7 +67,10 @@ export class SegmentPreallocator {
     else this.#make(this.#making);
   }
 
-  /** Ensures that there is a next segment. One that is started now holds at least `bytes` of frames. */
+  /**
+   * Ensures that there is a next segment. If this call creates it, the segment holds at least `bytes` of
+   * frames.
+   */
   prepare(bytes = 0): void {
     if (this.#making !== undefined || this.#next !== undefined || this.#stopped) return;
     this.#next = new JournalSegment(this.#nextNumber++, this.#options.segmentBytes);
@@ -128,8 +131,8 @@ export class SegmentPreallocator {
   }
 
   /**
-   * Creates the segment at a reduced size. Otherwise a snapshot, which frees space, would have to wait for
-   * the records assigned to it.
+   * Creates the segment at a reduced size. Otherwise a snapshot, which frees disk space, would have to wait
+   * for the records assigned to this segment.
    */
   #shrink(segment: JournalSegment): void {
     this.#isShrunk = true;
@@ -165,7 +168,10 @@ export class SegmentPreallocator {
   }
 }
 
-/** A shortage is temporary and harmless: no record has been written to the segment being created. */
+/**
+ * Whether the failure is a lack of disk space or file descriptors. That is temporary and harmless, because no
+ * record has been written to the segment being created.
+ */
 function isShortage({ kind }: DiskFailure): boolean {
   return kind === 'full' || kind === 'too-many-open';
 }

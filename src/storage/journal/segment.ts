@@ -61,7 +61,8 @@ export class JournalSegment {
 
   /**
    * Creates the file, or its missing part, and may be called again after a failure. If the whole file does
-   * not fit, it releases all its space, which a snapshot may need in order to free more.
+   * not fit on the disk, its space is released, because a snapshot may need that space in order to compact
+   * the journal.
    */
   *make({ disk, folder }: JournalLocation): DiskCoroutine<void> {
     const path = `${folder}/${segmentFileName(this.number)}`;

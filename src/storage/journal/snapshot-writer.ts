@@ -23,9 +23,9 @@ export interface WriteSnapshotOptions extends JournalLocation {
 }
 
 /**
- * Writes a snapshot to a temporary file and renames it into place; the caller must still make the name
- * durable. Returns its size in bytes. Each write is write-through, because one large sync at the end would
- * delay all concurrent commits.
+ * Writes a snapshot to a temporary file and renames it into place; the caller must still sync the directory
+ * to make the rename durable. Returns the snapshot's size in bytes. Each write is write-through, because one
+ * large sync at the end would delay all concurrent commits.
  */
 export function* writeSnapshot(plan: WriteSnapshotOptions): DiskCoroutine<number> {
   const { disk, folder, position } = plan;

@@ -136,7 +136,7 @@ describe('holdsLaterWrite', () => {
   it('finds only an intact frame that opens a write and has a later sequence number', () => {
     expect(containsLaterWriteFrame(frames([5, 6, 7], [7]), 4)).toBe(true);
     expect(containsLaterWriteFrame(frames([5, 6, 7], []), 4)).toBe(false);
-    // The damaged frame itself and earlier frames do not count.
+    // The damaged frame itself and earlier frames do not count as a later write.
     expect(containsLaterWriteFrame(frames([4], [4]), 4)).toBe(false);
     expect(containsLaterWriteFrame(frames([3], [3]), 4)).toBe(false);
     // This sequence number is impossible, because that many records do not fit before it.

@@ -7,8 +7,8 @@ export const limits = {
   /** The election timeout. A leader also steps down after this long without hearing from a majority. */
   electionMs: 500,
   /**
-   * Added to the election timeout for each voter with a higher id, which is preferred, plus up to as much
-   * again as jitter.
+   * Added to the election timeout once for each voter with a higher id, so that those voters start an
+   * election first. A random jitter of up to one more step is added too.
    */
   electionStepMs: 100,
   /**
@@ -46,7 +46,7 @@ export const limits = {
   recallPatienceMs: 500,
   /**
    * How long a member with an empty disk waits for the remaining members, when a majority has responded and
-   * all of those have empty disks.
+   * all responders have empty disks too.
    */
   firstStartPatienceMs: 5_000,
   /**
@@ -89,8 +89,8 @@ export const limits = {
   trailingBytesMax: 16 * 1024 * 1024,
 
   /**
-   * The journal is compacted when the records after its last snapshot exceed this, and twice the snapshot's
-   * size.
+   * The journal is compacted when the records after its last snapshot exceed both this size and twice the
+   * snapshot's size.
    */
   journalBytesMin: 4 * 1024 * 1024,
   shortenRetryMs: 5_000,

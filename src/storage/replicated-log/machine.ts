@@ -14,6 +14,8 @@ export interface StateMachine {
    * Commands applied in the meantime must not appear in the chunks.
    */
   snapshot(): () => Uint8Array | undefined;
-  /** Replaces the state by that of a snapshot; by the empty one, if there are no chunks. */
+  /**
+   * Replaces the state with the contents of a snapshot. If there are no chunks, it resets the state to empty.
+   */
   restore(chunks: readonly Uint8Array[]): void;
 }

@@ -13,7 +13,10 @@ import { randomMessage } from './testing/messages.ts';
 
 const last = { term: 2, index: 300 };
 
-/** Golden encodings that peers running other versions expect. Each follows the sender id 3 and its mark 5. */
+/**
+ * Golden encodings that peers running other versions expect. Each follows a header with the sender id 3 and a
+ * count of 5 durable votes and entries.
+ */
 const golden: readonly (readonly [RaftMessage, string])[] = [
   [{ kind: 'request-vote', term: 4, last, isPreVote: true, isHandover: false }, '04' + '02ac02' + '01'],
   [{ kind: 'request-vote', term: 4, last, isPreVote: false, isHandover: true }, '04' + '02ac02' + '02'],

@@ -4,7 +4,7 @@ import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
 import { readEntries, readMembership, wireVersion, writeMembership } from './wire.ts';
 
 /**
- * The contents of a replica's journal: records, and snapshots that begin with a head. A record of entries
+ * The contents of a replica's journal: records, and snapshots that begin with a header. A record of entries
  * replaces all entries from its first index on.
  */
 export type LogRecord =

@@ -6,7 +6,7 @@ import { decodeChunk, encodeChunk, type SnapshotHead } from './records.ts';
 
 /**
  * Captures a replica's current state, to be read in chunks while it keeps running. A snapshot for its own
- * journal includes the uncommitted entries; one for another replica does not.
+ * journal includes the uncommitted entries; a snapshot for another replica does not.
  */
 export function createSnapshotSource(
   { state, applied }: Replica,

@@ -3,7 +3,10 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { raftWalkthroughs } from './testing/stories.ts';
 
-/** `UPDATE_STORIES=1 npm test -- src/storage/replicated-log` rewrites them. Review the diff. */
+/**
+ * `UPDATE_STORIES=1 npm test -- src/storage/replicated-log` regenerates the stored walkthroughs. Review the
+ * diff.
+ */
 const mustUpdate = process.env.UPDATE_STORIES === '1';
 
 it.each(Object.entries(raftWalkthroughs))('story %s matches its recorded trace', (name, tell) => {

@@ -12,7 +12,10 @@ export const wireVersion = 1;
 
 const kinds = { empty: 1, command: 2, members: 3 } as const;
 
-/** Entries live as long as the log keeps them, so they have a writer and buffers of their own. */
+/**
+ * Entries live as long as the log keeps them, so they use a dedicated writer whose buffers hold no
+ * short-lived data.
+ */
 const writer = new ByteWriter();
 
 export function emptyEntry(term: number): LogEntry {

@@ -3,8 +3,9 @@ import { limits } from './limits.ts';
 import { timerCallSite } from './points.ts';
 
 /**
- * The periodic timers of the application's own code that are too long to expire during a trial: its
- * intervals, and the timeouts that it sets at its start, and sets again from the same line.
+ * The application's own periodic timers that are too long to expire during a trial (one run of the calls
+ * under test). These are its intervals, and the timeouts that it sets at startup and then re-arms from the
+ * same source line.
  */
 export class ApplicationTimers {
   isStarting = true;

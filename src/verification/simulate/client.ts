@@ -30,7 +30,8 @@ export function connectClient(
   const calls = createCalls({ host, discovery: registry.discovery });
   const send: Calls['request'] = (service, options) =>
     calls.request(service, { timeoutMs: limits.clientTimeoutMs, ...options });
-  // A call with the cluster key, which is internal or names its user, bypasses the gateway.
+  // A call that carries the cluster key bypasses the gateway. Such a call either targets an internal
+  // operation or specifies its user directly.
   const isRouted = (service: string, headers: object | undefined): boolean =>
     routed.includes(service) && !(keyHeader in (headers ?? {}));
   const sendTyped =

@@ -22,7 +22,7 @@ export class SimulatedDatabases {
   readonly #files = new Map<string, Promise<DatabaseEngine>>();
   readonly #firstOpened = new Map<string, Opened>();
   readonly #direct = new Map<string, Database<AnyTables>>();
-  /** The database of each program, which it may share with another. */
+  /** Maps each program's name to its database, which it may share with another program. */
   #aliases: ReadonlyMap<string, string> = new Map();
 
   constructor(world: SimulationRunContext) {

@@ -6,7 +6,10 @@ import { currentProcess, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import type { SimulationRunContext } from './world.ts';
 
-/** Lists the instances of a run without a config, which is much cheaper than running the registry. */
+/**
+ * In-memory service discovery for a simulation without a config file. It is much cheaper than running the
+ * service registry.
+ */
 export class SimulatedDiscovery implements Discovery {
   readonly #world: SimulationRunContext;
   readonly #instances: ReadonlyMap<string, Map<string, Instance>>;

@@ -30,9 +30,9 @@ interface EngineUser {
 }
 
 /**
- * One process's use of a database, with fault points at its reads and commits. A `shared` engine is SQLite:
- * it outlives the process, and its statements would otherwise take no time, so that no two processes could
- * interleave.
+ * Wraps a process's database engine, adding fault injection points at its reads and commits. A `shared`
+ * engine is SQLite: it outlives the process, and its statements are given a duration, because two processes
+ * could not interleave if statements took no virtual time.
  */
 export function withDatabaseFaults(
   engine: DatabaseEngine,

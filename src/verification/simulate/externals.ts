@@ -5,10 +5,10 @@ import { hostAndPortOfUrl, type VirtualProcess } from '../virtual-node/index.ts'
 import { parseIfJson } from './calls/values.ts';
 import { formatFaultDuration, type InjectedFault, type SimulationRunContext } from './world.ts';
 
-/** A mock of an outside API. */
+/** A mock of an external API. */
 export type External = (request: Request) => Response | Promise<Response>;
 
-/** A request that a mock of an outside API has handled, whether or not its response arrived. */
+/** A request that a mock of an external API has handled, whether or not its response arrived. */
 export interface ReceivedRequest {
   readonly method: string;
   /** The request path, including the query string. */
@@ -36,12 +36,12 @@ function describe(fault: InjectedFault, what: string): string {
   }[troubleOf(fault)];
 }
 
-/** Serves one origin as a simulated process. */
+/** Runs the mock of one external API origin as a simulated process. */
 export class SimulatedExternalApi {
   readonly received: ReceivedRequest[] = [];
   /** The requests that this server accepted. The explorer empties the list before each trial. */
   readonly accepted: ReceivedRequest[] = [];
-  /** The JSON of the responses to those requests, for the ids and tokens that they issue. */
+  /** The JSON response to each accepted request, kept for the ids and tokens that it contains. */
   readonly responses = new WeakMap<ReceivedRequest, unknown>();
   readonly #world: SimulationRunContext;
   readonly #origin: URL;

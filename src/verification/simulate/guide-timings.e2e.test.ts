@@ -57,7 +57,8 @@ it("doubles a consumer's pause up to 5 minutes", async () => {
   await simulate({ ...calm, services: [shop], instances: 1, workload });
   expect(attemptsMs).toHaveLength(5);
   for (const [index, meanMs] of [100_000, 200_000, 300_000, 300_000].entries()) {
-    // A pause has a jitter of a quarter, and its end is noticed within one round.
+    // The backoff has 25% jitter, and the retry may be up to one iteration of the workload's loop (20 s)
+    // late.
     const pauseMs = attemptsMs[index + 1] - attemptsMs[index];
     expect(pauseMs).toBeGreaterThanOrEqual(0.75 * meanMs);
     expect(pauseMs).toBeLessThanOrEqual(1.25 * meanMs + 20_000);

@@ -14,7 +14,7 @@ interface Handler {
   readonly isTransactional: boolean;
 }
 
-/** Returns the handlers of a service by the name of their messages, which is that of a job or an event. */
+/** Returns a service's handlers, keyed by the name of the job or event that each handles. */
 function handlersOf(definition: ServiceDefinition): Map<string, Handler> {
   const { name: service } = definition;
   const declared = definition as AnyJobOptions & Parameters<typeof planConsumers>[1];
@@ -47,8 +47,8 @@ function runningJobName(): string | undefined {
 }
 
 /**
- * Lets the explorer observe and order the jobs of a run. Jobs take turns in a random order, so that a trial
- * without faults is serial, and two jobs overlap only where the explorer holds one of them. A consumer
+ * Lets the explorer observe and order the jobs of a run. Jobs run one at a time in a random order, so that a
+ * trial without faults is serial, and two jobs overlap only where the explorer pauses one of them. A consumer
  * with an `effect` counts as a job.
  */
 export class JobSequencer {
@@ -58,7 +58,10 @@ export class JobSequencer {
   readonly #world: SimulationRunContext;
   readonly #order: Prng;
   readonly #waiting: (() => void)[] = [];
-  /** The job that made each process's latest outside request, which is served in another async context. */
+  /**
+   * The job that made each process's latest request to an external API. It is tracked here because the
+   * request is served in another async context.
+   */
   readonly #requesters = new Map<VirtualProcess, string | undefined>();
   #turn: object | undefined;
   #gate: Promise<void> | undefined;
@@ -100,7 +103,8 @@ export class JobSequencer {
           const run = async (): Promise<unknown> => handleMessage(message, handle);
           return handler ? this.#run(process, handler, isSqlite, run) : handleMessage(message, handle);
         },
-        // A service uses links only if nothing has wrapped its `http`, and this wrapper must not count.
+        // A service accepts calls over the binary link protocol only if its `http` handler has not been
+        // wrapped. The sequencer's own wrapper must not disable that.
         serveOverLink:
           serveOverLink &&
           ((...[endpoints, plain]: Parameters<typeof serveOverLink>) =>

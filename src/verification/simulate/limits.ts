@@ -11,10 +11,14 @@ export const limits = {
   quietMs: 6_000,
   /** Replaces `quietMs` if no job, event or transaction is pending. */
   idleMs: 250,
-  /** One seed in this many migrates empty databases, and waits for all of `quietMs`. */
+  /**
+   * Every nth seed, where n is this number, runs the migrations on empty databases and waits for the full
+   * `quietMs`.
+   */
   thoroughSeedPeriod: 10,
   /**
-   * The simulation waits for work that is due within this time. Work that is due later is treated as a timer.
+   * The simulation waits for background work that is due within this time. Work that is due later runs only
+   * when the simulation explicitly makes it due.
    */
   dueSoonMs: 5_000,
   /**
@@ -23,7 +27,7 @@ export const limits = {
   scheduleSkipMs: 50 * 60_000,
   /** In exploration, the next job begins after this long, in case the current one is waiting for it. */
   jobTurnMsMax: 200,
-  /** An application's timer that is longer than this expires only when the explorer makes it. */
+  /** An application timer that is longer than this fires only when the explorer triggers it. */
   longTimerMs: 12_000,
   /** How long a generated call waits for the first item of a stream. */
   streamWaitMs: 200,
@@ -36,7 +40,10 @@ export const limits = {
   waitMsMax: 3_600_000,
   /** The default timeout of the workload's requests, as at the gateway. */
   clientTimeoutMs: 6_000,
-  /** The longest pause, delay, partition and clock error. Each exceeds the lease of a transaction. */
+  /**
+   * The maximum injected process pause, network delay, partition duration and clock skew. Each exceeds the
+   * lease of a transaction.
+   */
   disturbanceMsMax: 9_000,
   /** How long a crashed instance stays listed, which matches the registry's lease. */
   leaseMs: 6_000,
@@ -46,10 +53,13 @@ export const limits = {
   storyLinesBefore: 4,
   storyLines: 40,
   storyWidth: 140,
-  /** The maximum events on a failure's report page, and the maximum characters of one body there. */
+  /**
+   * The maximum number of events in a failure's HTML report, and the maximum characters of one message body
+   * in it.
+   */
   pageEventsMax: 5_000,
   bodyLengthMax: 256 * 1024,
-  /** Real time that a statement may take. */
+  /** The maximum real (not virtual) time that a database statement may take. */
   statementRealMsMax: 60_000,
   /** PostgreSQL's default `deadlock_timeout`. */
   deadlockMs: 1_000,

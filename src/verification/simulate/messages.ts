@@ -27,8 +27,8 @@ export class ConnectionMessageParser {
   readonly number: number;
   #protocol: Protocol | undefined;
   /**
-   * The labels of the requests in flight. On a link they are keyed by request id; otherwise only the latest
-   * is kept.
+   * The labels of the requests in flight. For the binary link protocol they are keyed by request id; for
+   * other protocols only the latest is kept.
    */
   readonly #open = new Map<number, string>();
   /** The streams on which a gateway awaits the head of a response. */
@@ -125,7 +125,7 @@ export class ConnectionMessageParser {
       return this.#http(text, true, id);
     }
     if (text !== '') return this.#http(text, false, id);
-    // The payload of a large frame follows in a write of its own.
+    // The payload of a large frame follows in a separate socket write.
     return this.#message(
       id,
       false,

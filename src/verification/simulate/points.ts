@@ -1,4 +1,4 @@
-/** A place in the work of a process at which it can be held, stalled or crashed. */
+/** A point in a process's execution at which the simulation can pause, stall or crash it. */
 export interface FaultPoint {
   /** A `request` goes to an external API. A write that changed no row is a `read`. */
   readonly kind: 'read' | 'commit' | 'request';

@@ -42,7 +42,10 @@ export interface SimulationPlan {
   readonly schemas: readonly SchemaSource[];
   /** The calls of a recording, or the operations of OpenAPI documents. */
   readonly calls?: SimulatedCallSource | DescribedOperation[] | undefined;
-  /** Starts a private server. Resolves to undefined if it is not installed. */
+  /**
+   * Starts a PostgreSQL or Redis server for this simulation only. Resolves to undefined if the server is not
+   * installed.
+   */
   startServer(kind: 'postgres' | 'redis'): Promise<StartedServer | undefined>;
 }
 
@@ -102,7 +105,8 @@ function start(
     // again, as after a crash.
     if (!isReady && onFirstReady === undefined) return;
     const what = isReady ? `exited with code ${code}` : 'cannot start';
-    // Fail in a later event, because the last lines of the process's log may still be buffered.
+    // Report the failure in a later simulation event, because the last lines of the process's log may still
+    // be buffered.
     world.scheduler.after(0, () =>
       world.scheduler.fail(new HoldfastError('failed_precondition', `${name} ${what}: ${lastLine}`)),
     );

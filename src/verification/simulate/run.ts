@@ -56,7 +56,7 @@ export class SimulationRun {
   readonly outcomes = new CallOutcomeCounter();
   readonly databases: SimulatedDatabases;
   readonly client: VirtualProcess;
-  /** The mocks of outside APIs, by origin. */
+  /** The mocks of external APIs, by origin. */
   readonly externals = new Map<string, SimulatedExternalApi>();
   readonly stores: SnapshottableStore[] = [];
   readonly background: BackgroundWorkInspector[] = [];
@@ -154,7 +154,10 @@ export class SimulationRun {
 
   // The remaining methods run in the client's process.
 
-  /** Sends a call straight to the instance of this number, or without one as an ordinary client would. */
+  /**
+   * Sends a call directly to the instance with the given index. Without an index, it sends the call as an
+   * ordinary client would.
+   */
   async send(call: SimulatedCall, instance?: number): Promise<CallReply> {
     const isDirect = instance !== undefined;
     const address = (service: string): string => {

@@ -13,7 +13,7 @@ export interface Simulated {
   readonly request: Calls['request'];
   /** The base URL of a service or of the `gateway`, for `fetch` and `WebSocket`. */
   address(service: string): string;
-  /** A service's database, without faults. */
+  /** Direct access to a service's database. No faults are injected into this access. */
   database<Tables = AnyTables>(service: string): Database<Tables>;
   /** The requests that the mock of this origin has handled. */
   received(origin: string): readonly ReceivedRequest[];
@@ -45,15 +45,16 @@ export interface Scenario<Result = unknown> extends ScenarioSettings {
 
 export interface ScenarioSettings {
   /**
-   * Prepares what calls cannot create, after each start and without faults. Generated calls use the returned
-   * values for fields of the same name, and are made as its `callers`, a list of `Caller`.
+   * Creates data that calls cannot create. It runs after each start of the system, without faults. Generated
+   * calls use the returned values for input fields of the same name. If the result has `callers`, a list of
+   * `Caller`, the calls are made as those users.
    */
   readonly setup?: ((simulated: Simulated) => unknown) | undefined;
   /** What exploration does not compare: `[service.]table[.column]`, or the host of an external API. */
   readonly ignore?: readonly string[] | undefined;
   /** The findings that are accepted as intended behaviour, by id, each with the reason. */
   readonly accept?: Readonly<Record<string, string>> | undefined;
-  /** Mocks of outside APIs, by origin. Faults are injected into them too. */
+  /** Mocks of external APIs, by origin. Faults are injected into them too. */
   readonly externals?: Readonly<Record<string, External>> | undefined;
   /** The kinds of faults to choose from; all by default. */
   readonly faults?: readonly FaultKind[] | undefined;

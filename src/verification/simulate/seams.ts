@@ -23,7 +23,8 @@ export function patchPlatform(patches: PatchSet): void {
     host: nodeHost({ faultsAllowed: false }),
     discovery: { watch: () => () => {} },
   });
-  // Calls are patched in the caller, because only it knows whether a request is safe to repeat.
+  // Service calls are patched on the calling side, because only the caller knows whether a request is safe to
+  // repeat.
   patches.replace(
     Object.getPrototypeOf(calls),
     'request',

@@ -48,7 +48,7 @@ export interface SeedResult {
 export interface ReplayTarget {
   readonly seed: number;
   readonly finding?: string | undefined;
-  /** Whether the scenario is explored unless that is turned off. */
+  /** Whether exploration runs for this scenario by default. */
   readonly exploresByDefault: boolean;
 }
 
@@ -73,7 +73,7 @@ export interface ExploreRequest {
 /** Virtualizes Node and patches the platform, until the result is disposed of. */
 export const virtualizeNodeAndPlatform = (): Disposable => virtualizeNode(patchPlatform);
 
-/** Explores one scenario on one system, and plays its seeds. Node must be virtualized meanwhile. */
+/** Explores one scenario on one system, and runs it with random seeds. Node must be virtualized meanwhile. */
 export class Simulation {
   readonly #plan: SimulationPlan;
   readonly #given: Partial<Scenario>;
@@ -178,7 +178,10 @@ export class Simulation {
     });
   }
 
-  /** Rejects with a `SimulationFailure`, or with `failed_precondition` if the code leaves the simulation. */
+  /**
+   * Runs one seed. Rejects with a `SimulationFailure`, or with `failed_precondition` if the code accesses
+   * something outside the simulation.
+   */
   async seed(seed: number): Promise<SeedResult> {
     const played = await this.#play(seed);
     const { world, outcomes } = played.run;

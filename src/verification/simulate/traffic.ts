@@ -3,7 +3,10 @@ import { limits } from './limits.ts';
 import { ConnectionMessageParser, type LoggedNetworkMessage } from './messages.ts';
 import { formatFaultDuration, type RunLogEvent, type SimulationRunContext } from './world.ts';
 
-/** The traffic of these processes is not shown and gets no faults. */
+/**
+ * The traffic of these infrastructure processes is left out of the event log, and no faults are injected into
+ * it.
+ */
 export const infrastructureProcesses = { registry: 'registry', 'data servers': 'data servers' } as const;
 
 /** Injects faults into the messages between processes, and records the messages in the event log. */
@@ -11,7 +14,7 @@ export class TrafficFaultInjector {
   readonly #world: SimulationRunContext;
   readonly #conversations = new WeakMap<VirtualEndpoint, ConnectionMessageParser>();
   readonly #lastReported = new WeakMap<VirtualEndpoint, RunLogEvent>();
-  /** When the partition of each pair of processes ends. */
+  /** The time at which the network partition between each pair of processes ends. */
   readonly #partitions = new Map<string, number>();
   #conversationCount = 0;
 

@@ -36,7 +36,7 @@ export interface RunLogEvent {
   readonly text: string;
   /** An id that a request and its response share. */
   readonly exchange?: string | undefined;
-  /** A whole message, or the statements of a transaction. */
+  /** The full text of a message, or the SQL statements of a transaction. */
   detail?: string | undefined;
   /** Whether this event marks the moment from which the process runs another release. */
   readonly isReplacement?: boolean | undefined;
@@ -52,7 +52,7 @@ export class SimulationRunContext {
   readonly fallible = new Set<VirtualProcess>();
   /** The names of the instances that have crashed and are not ready again. */
   readonly restarting = new Set<string>();
-  /** The programs that a rollout has put in place of the planned ones, by instance. */
+  /** The programs that a rolling upgrade has started in place of the original programs, by instance name. */
   readonly replacements = new Map<string, SimulatedProgram>();
   /** The process that last sent a message to each process, by the receiver's name. */
   readonly lastSenders = new Map<string, VirtualProcess>();
@@ -99,8 +99,8 @@ export class SimulationRunContext {
   }
 
   /**
-   * Decides whether a fault of this kind happens at this point. A fault is named after its point, so
-   * that taking one fault out of a run leaves the others in place.
+   * Decides whether a fault of this kind is injected at this point. A fault's key is derived from its
+   * injection point, so that removing one fault from a run leaves the other faults in place.
    */
   strikes(
     kind: FaultKind,
@@ -117,8 +117,8 @@ export class SimulationRunContext {
     const key = `${place} ${visit}`;
     const random = new Prng(crc32(`${this.universe.seed} ${key}`));
 
-    // Reads have their own counter, because otherwise an application that polls would use up the faults
-    // before its commits got any.
+    // Reads have their own counter of fault points, because otherwise an application that polls would use up
+    // the fault budget before any fault was injected into its commits.
     const group = point.startsWith('after reading') ? `${kind} read` : kind;
     const points = (this.#visits.get(group) ?? 0) + 1;
     this.#visits.set(group, points);
@@ -155,7 +155,8 @@ export class SimulationRunContext {
       this.tell({ type: kind, from: process.name, text: site ? `${text} (${site})` : text, detail });
     }
     if (!process.isAlive) return undefined;
-    // Outside requests get no random fault here, because faults are injected into their network messages.
+    // Requests to external APIs get no random fault here, because faults are injected into their network
+    // messages instead.
     if (kind !== 'request') this.point(process, describeFaultPoint(point));
     return this.onPoint?.(process, point);
   }
@@ -166,7 +167,7 @@ export class SimulationRunContext {
     return this.strikes('commit', name, what, () => `loses its database during ${what}`);
   }
 
-  /** Calls `start` when a crashed instance has been down for as long as its fault says. */
+  /** Calls `start` once a crashed instance has been down for the duration of its crash fault. */
   restartLater(instance: string, start: () => void): void {
     const delayMs = this.faults.findLast(({ kind }) => kind === 'crash')?.durationMs ?? 0;
     this.restarting.add(instance);
@@ -185,7 +186,7 @@ export class SimulationRunContext {
     return failure;
   }
 
-  /** A point at which the process may crash or stall, or its clock may jump. */
+  /** Marks a fault point, at which the process may crash or stall, or its clock may jump. */
   point(process: VirtualProcess, where: string): void {
     if (!process.isAlive || !this.fallible.has(process) || this.nowMs < process.pausedUntilMs) return;
     const { name } = process;
@@ -218,7 +219,7 @@ export class SimulationRunContext {
     this.busyUntilMs = Math.max(this.busyUntilMs, this.nowMs + forMs);
   }
 
-  /** The time that a message or a statement of the process takes. */
+  /** Returns the simulated latency of a network message or an SQL statement of the process. */
   latencyMs(process: VirtualProcess): number {
     return 0.1 + 2 * process.random('latency').fraction();
   }

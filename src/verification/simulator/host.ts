@@ -98,14 +98,14 @@ export class SimulatedHost implements Host, NetworkNode {
     return this.#program !== undefined;
   }
 
-  /** The damages in the order in which they occurred. */
+  /** The damage done to this host's disk, in chronological order. */
   get damages(): readonly DiskDamage[] {
     return this.#damages;
   }
 
   /**
    * The last time at which the host was down or paused, or its disk was full or failed an operation. While
-   * that lasts, it is the current time.
+   * such a condition lasts, this is the current time.
    */
   get ailedMs(): number {
     if (!this.up || this.paused || this.#medium.full) return this.#nowMs;
@@ -223,7 +223,10 @@ export class SimulatedHost implements Host, NetworkNode {
     }
   }
 
-  /** Receives the datagrams sent to this host, for this incarnation. */
+  /**
+   * Registers a handler for the datagrams sent to this host. It stays registered until the current process
+   * ends.
+   */
   onMessage(receive: HostMessageHandler): void {
     this.#present.receiveMessage = receive;
   }

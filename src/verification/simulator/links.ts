@@ -12,7 +12,7 @@ export interface Partition {
   mend(): void;
 }
 
-/** The state of every link, by the hosts' numbers. */
+/** The state of every link, indexed by the numbers of its two hosts. */
 export class LinkTable {
   readonly #links: (LinkState | undefined)[][] = [];
   readonly #partitions = new Set<Partition>();

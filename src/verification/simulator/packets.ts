@@ -16,8 +16,8 @@ export interface PacketEndpoint {
 const loopbackUs = 20;
 
 /**
- * Carries the packets of both datagrams and byte streams. They have a seeded latency, may be lost, duplicated
- * or reordered, wait at a clogged link and are dropped at a cut one.
+ * Carries the packets of both datagrams and byte streams. Packets have a seeded latency, and may be lost,
+ * duplicated or reordered. A clogged (stalled) link holds them back, and a partitioned link drops them.
  */
 export class PacketNetwork {
   profile: NetworkProfile;
@@ -43,7 +43,10 @@ export class PacketNetwork {
     this.profile = options.profile;
   }
 
-  /** `details` describes the packet. `arrive` may be called never, once or twice. */
+  /**
+   * Sends a packet, which `details` describes in the trace. `arrive` is called once, twice if the packet is
+   * duplicated, or never if it is lost.
+   */
   send(from: PacketEndpoint, to: PacketEndpoint, details: string, arrive: () => void): void {
     const what = `${from.name}->${to.name} ${details}`;
     if (from === to) {

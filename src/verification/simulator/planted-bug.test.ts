@@ -27,7 +27,7 @@ interface Send {
 
 class Primary implements Core<Received | 'tick', Send> {
   readonly #hasty: boolean;
-  /** Undefined until the backup has sent the state from before this incarnation. */
+  /** Undefined until the backup has sent the state from before the primary's last restart. */
   #ids: Set<number> | undefined;
   readonly #unconfirmed = new Map<number, string>();
 

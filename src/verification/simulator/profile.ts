@@ -60,7 +60,7 @@ export interface FaultSchedule {
   readonly downMsMax: number;
   /** Share of the crashes that are power cuts; the others end the process only (kill -9). */
   readonly powerChance: number;
-  /** Hosts that may be down at the same time. */
+  /** The maximum number of hosts that may be down at the same time. */
   readonly downHostsMax: number;
   readonly pauseEveryMs: number;
   readonly pauseMsMax: number;

@@ -15,7 +15,7 @@ export interface Scenario {
   readonly faults?: ((prng: Prng) => FaultProfile) | undefined;
   /** Length of the safety phase; 30 s of virtual time by default. */
   readonly safetyMs?: number | undefined;
-  /** How long convergence may take once all is healed; 60 s of virtual time by default. */
+  /** How long convergence may take once all faults have ended; 60 s of virtual time by default. */
   readonly convergenceMs?: number | undefined;
   /** Sets up the hosts, their programs and the load. Everything random comes from `simulation.prng`. */
   run(simulation: Simulation): Subject;

@@ -188,7 +188,7 @@ describe('hosts', () => {
     a.setClockRate(1.5);
     simulation.runFor(1000);
     expect(a.clock.nowMs()).toBeCloseTo(nowMs + 1500);
-    // A timer is due by its own host's clock.
+    // A timer fires according to its own host's clock.
     const fired: number[] = [];
     a.clock.setTimer(150, () => fired.push(simulation.nowMs));
     b.clock.setTimer(150, () => fired.push(simulation.nowMs));

@@ -14,7 +14,7 @@ import type { SimulationState } from './world.ts';
 export interface SimulationOptions {
   /** A whole number in [0, 2^32). The same seed and the same programs give the same trace. */
   readonly seed: number;
-  /** The fault profile; no faults by default. Its schedule runs from `startFaults` on. */
+  /** The fault profile; no faults by default. Its scheduled faults begin when `startFaults` is called. */
   readonly profile?: FaultProfile | undefined;
   /** How many of the last trace lines are kept as text; at most `limits.transcriptLinesMax`. */
   readonly transcriptLines?: number | undefined;
@@ -117,7 +117,7 @@ export class Simulation {
     return host;
   }
 
-  /** Sends a datagram between two hosts: it may be lost, come twice, or late. */
+  /** Sends a datagram between two hosts. It may be lost, duplicated or delayed. */
   send(from: string, to: string, message: unknown): void {
     this.#known(from).send(to, message);
   }

@@ -31,7 +31,7 @@ export interface SwarmOptions {
    * The kinds of fault that may be chosen; all by default. Leave out those that the system need not survive.
    */
   readonly kinds?: readonly FaultKind[] | undefined;
-  /** Hosts that may be down at once; 1 by default. */
+  /** The maximum number of hosts that may be down at once; 1 by default. */
   readonly downHostsMax?: number | undefined;
   /** The maximum number of hosts whose disks may be corrupted, wiped or restored; 1 by default. */
   readonly damagedHostsMax?: number | undefined;

@@ -86,7 +86,10 @@ export class ScheduledEvent {
  */
 export class VirtualTimeline {
   #queue = new Heap<ScheduledEvent>(isBefore);
-  /** Events created for the current instant. They follow the queued ones of that instant, and cost O(1). */
+  /**
+   * Events scheduled for the current instant. They run after the events already queued for that instant, and
+   * adding one costs O(1).
+   */
   #now: ScheduledEvent[] = [];
   #nowTaken = 0;
   #nowUs = 0;

@@ -47,7 +47,8 @@ export class TraceHash {
 }
 
 /**
- * A seed for one of a simulation's random streams, so that drawing from one leaves the others as they were.
+ * Derives a seed for one of a simulation's random streams, so that drawing from one stream does not affect
+ * the other streams.
  */
 export function deriveSeed(seed: number, purpose: string): number {
   const hash = new TraceHash();
@@ -63,8 +64,8 @@ export interface TraceRecorder {
 }
 
 /**
- * Everything that happened, as one hash, and the last lines of it as text. Two runs with the same seed have
- * the same hash; when they do not, something in the program under test is not deterministic.
+ * The trace of a run: a hash of all events, and the last lines as text. Two runs with the same seed have the
+ * same hash; if they do not, something in the program under test is not deterministic.
  */
 export class ExecutionTrace {
   readonly #hash = new TraceHash();

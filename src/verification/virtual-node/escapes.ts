@@ -44,7 +44,7 @@ export function throwSimulationEscape(process: VirtualProcess, what: string, ins
   throw error;
 }
 
-/** Returns the innermost place on the stack that is in the user's own code, or else in a package. */
+/** Returns the innermost stack frame that is in the user's own code, or else in a package. */
 function callerPlace(): string | undefined {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 100;

@@ -20,7 +20,10 @@ function ownOf(process: VirtualProcess): Own {
   return owns.get(process) as Own;
 }
 
-/** If the module is a copy of undici, returns one whose global dispatcher is that of the calling process. */
+/**
+ * If the module is a copy of undici, returns a version of it that uses the calling simulated process's own
+ * global dispatcher.
+ */
 export function withPerProcessUndiciDispatcher(
   module: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
@@ -59,7 +62,7 @@ export function patchHttpClients(patches: PatchSet): void {
     name === 'dispatch' ? dispatch : Reflect.get(target, name);
   setGlobalDispatcher(new Proxy(real, { get }));
   patches.onUndo(() => setGlobalDispatcher(real));
-  // Check the address now, because the connection is opened later, when the caller's line is no longer on the
+  // Check the address now, because the connection is opened later, when the call site is no longer on the
   // stack.
   patches.replace(globalThis, 'fetch', (process, fetch) => async (input, init) => {
     const url = URL.parse(input instanceof Request ? input.url : String(input));

@@ -61,7 +61,7 @@ export function virtualizeNode(extend?: (patches: PatchSet) => void): Disposable
 
 let importCount = 0;
 
-/** Takes over, or refuses, each asynchronous resource that simulated code creates. */
+/** Virtualizes or rejects each asynchronous resource that simulated code creates. */
 function watchResources(patches: PatchSet): void {
   const init = (_id: number, type: string, _trigger: number, resource: object): void => {
     const thread = currentThread();
@@ -73,8 +73,8 @@ function watchResources(patches: PatchSet): void {
     if (type === 'TickObject') scheduler.hasTicks = true;
     else if (type === 'Timeout') virtualizeTimeout(resource, thread);
     else if (type === 'Immediate' && !process.universe.isOver) virtualizeImmediate(resource, thread);
-    // Immediates are dropped once the simulation has closed, because a chain of them would outlive it and
-    // reach the real network.
+    // `setImmediate` callbacks are dropped once the simulation has closed, because a chain of them would
+    // outlive the simulation and reach the real network.
     else if (type === 'Immediate' && process.universe.isClosed)
       Object.assign(resource, { _onImmediate() {} });
     else if (type === 'ZLIB') virtualizeZlibStream(resource, process);

@@ -1,7 +1,7 @@
 /** The wall clock at the start of a run. */
 export const virtualEpochMs = Date.UTC(2030, 0, 1);
 
-/** Bounds of virtual Node. Times are virtual unless they say otherwise. */
+/** Limits of the virtualized Node runtime. Times are virtual unless stated otherwise. */
 export const limits = {
   /**
    * After this many `setImmediate` callbacks without virtual time passing, each further one takes a
@@ -18,9 +18,9 @@ export const limits = {
   firstFreePort: 40_000,
   /** Real time that an `import()` may take before virtual time goes on without it. */
   importRealMsMax: 20_000,
-  /** Real time that an addon may take to call back. */
+  /** The maximum real time that a native addon may take to invoke its callback. */
   addonRealMsMax: 20_000,
-  /** Results of bcrypt and argon2 that are kept. */
+  /** The maximum number of cached bcrypt and argon2 results. */
   passwordHashesMax: 1_000,
   /**
    * The number of simulated events after which the real event loop gets a turn, so that the rest of the

@@ -35,8 +35,8 @@ const isLoopback = (host: string): boolean =>
 const keyOf = ({ host, port }: Address): string => `${isLoopback(host) ? '' : host.toLowerCase()}:${port}`;
 
 /**
- * TCP between simulated processes. They share loopback, as under `holdfast up`. Mocks of outside APIs have
- * host names.
+ * TCP between simulated processes. The processes share one loopback interface, as they do when `holdfast up`
+ * runs them. Mocks of external APIs have host names.
  */
 export class VirtualNetwork {
   readonly scheduler: VirtualTimeScheduler;
@@ -49,7 +49,10 @@ export class VirtualNetwork {
   readonly #aliases = new Map<string, () => Address | undefined>();
   /** May supply a listener for an address that is not known. */
   intercept: (process: VirtualProcess, address: Address) => VirtualListener | undefined = () => undefined;
-  /** If this is set, a program's connection to the outside is refused and reported, and the run goes on. */
+  /**
+   * If this callback is set, a program's connection to an address outside the simulation is refused and
+   * reported to it, and the run continues.
+   */
   onRefusal: ((host: string, text: string) => void) | undefined;
   #freePort: number = limits.firstFreePort;
 
@@ -70,15 +73,15 @@ export class VirtualNetwork {
     return this.#listeners.has(keyOf(address));
   }
 
-  /** Sends each connection to `address` where `choose` says. */
+  /** Redirects each connection to `address` to the address that `choose` returns. */
   alias(address: Address, choose: () => Address | undefined): void {
     this.reserve(address);
     this.#aliases.set(keyOf(address), choose);
   }
 
   /**
-   * Resolves an address for a process. On loopback, a program's own ports take precedence over those of
-   * others.
+   * Resolves an address for a process. On loopback, a program's own ports take precedence over the ports of
+   * other processes.
    */
   seenFrom(process: VirtualProcess, address: Address): Address {
     const own = { host: process.name, port: address.port };
@@ -132,7 +135,7 @@ export class VirtualEndpoint {
   readonly port: number;
   readonly isClient: boolean;
   peer: VirtualEndpoint = this;
-  /** The application's line that caused the last write, if it is known. */
+  /** The application's call site that caused the last write, if it is known. */
   site: string | undefined;
   readonly #network: VirtualNetwork;
   #receiver: EndpointReceiver | undefined;
@@ -147,7 +150,7 @@ export class VirtualEndpoint {
   #isHttp2 = false;
   #written: Buffer[] = [];
   #arrivalMs = 0;
-  /** What has arrived and is not read yet. */
+  /** The data and events that have arrived but have not been read yet. */
   readonly #inbox: (Buffer | 'end' | 'reset')[] = [];
   #unreadBytes = 0;
   #onDrained: (() => void) | undefined;
@@ -182,7 +185,7 @@ export class VirtualEndpoint {
     if (this.#inbox.length > 0) this.process.after(0, () => this.#read());
   }
 
-  /** Calls `done` at once, unless the peer is far behind. */
+  /** Calls `done` at once, unless the peer has too many unread bytes (backpressure). */
   write(bytes: Buffer, done?: () => void): void {
     if (bytes.length > 0 && this.process.isAlive) {
       if (this.#written.push(bytes) === 1) this.#network.scheduler.after(0, () => this.#flush());
@@ -206,7 +209,7 @@ export class VirtualEndpoint {
     this.end(this.#inbox.some(Buffer.isBuffer) ? 'reset' : last);
   }
 
-  /** Runs `arrive` when a packet without bytes has reached the peer. */
+  /** Sends a packet, which by default has no payload, and runs `arrive` when it reaches the peer. */
   signal(arrive: () => void, bytes?: Buffer): void {
     if (this.#isBroken) return;
     const { scheduler, carry } = this.#network;

@@ -28,7 +28,10 @@ const networkInterfaces = {
  */
 class Exited extends Error {}
 
-/** Gives each simulated process its own environment, exit, parent channel and uncaught errors. */
+/**
+ * Gives each simulated process its own environment variables, `process.exit`, IPC channel to its parent, and
+ * handling of uncaught errors.
+ */
 export function patchProcess(patches: PatchSet): void {
   const own = (name: string, read: (thread: VirtualThread) => unknown): void => {
     let real: unknown = Reflect.get(process, name);
@@ -113,7 +116,10 @@ function patchEventLoopReadings(patches: PatchSet): void {
   }
 }
 
-/** Gives a program its own working folder and warnings, and readings that are the same in every run. */
+/**
+ * Gives a program its own working directory and warnings, and process statistics that are the same in every
+ * run.
+ */
 export function patchProcessCwdAndStats(patches: PatchSet): void {
   patches.replace(
     process,

@@ -29,7 +29,10 @@ export interface ProcessOptions {
   /** Receives what the process sends with `process.send`. */
   onMessage?(message: unknown): void;
   onExit?(code: number): void;
-  /** Receives an error that no handler of the process took. Without this, such an error fails the run. */
+  /**
+   * Receives an error that none of the process's handlers caught. Without this callback, such an error fails
+   * the run.
+   */
   onUncaught?(error: unknown): void;
 }
 
@@ -38,7 +41,7 @@ export interface VirtualThread {
   readonly process: VirtualProcess;
   readonly env: Environment;
   isAlive: boolean;
-  /** Has the listeners that a program has added with `process.on`. */
+  /** Holds the listeners that a program has added with `process.on`. */
   events?: EventEmitter | undefined;
   exit(code: number): void;
 }
@@ -49,7 +52,10 @@ const threads = new AsyncLocalStorage<VirtualThread | undefined>();
 export const currentThread = (): VirtualThread | undefined => threads.getStore();
 export const currentProcess = (): VirtualProcess | undefined => threads.getStore()?.process;
 
-/** Runs `work`, and everything that it starts, in `thread`; or outside the simulation. */
+/**
+ * Runs `work`, and everything that it starts, in `thread`, or outside the simulation if `thread` is
+ * undefined.
+ */
 export const runInThread = <T>(thread: VirtualThread | undefined, work: () => T): T =>
   threads.run(thread, work);
 
@@ -73,19 +79,22 @@ export class VirtualProcess implements VirtualThread {
   isTerminating = false;
   /** The process gets no events until this time. */
   pausedUntilMs = 0;
-  /** How far the wall clock is wrong. */
+  /** The offset of this process's wall clock from the correct time. */
   clockErrorMs = 0;
-  /** When it last wrote to a connection. */
+  /** The time at which this process last wrote to a connection. */
   lastSentMs = 0;
   /** Whether a connection that this process opened has been reset. */
   hasLostConnection = false;
   /** Whether the process uses HTTP/2, whose native code needs turns of the real event loop. */
   usesHttp2 = false;
-  /** Counts the earlier processes of the same name, so that each draws other random numbers. */
+  /**
+   * The number of earlier processes with the same name, so that a restarted process draws different random
+   * numbers.
+   */
   readonly #incarnation: number;
   readonly #startedMs: number;
   #site: { readonly text: string; readonly atMs: number } | undefined;
-  /** The wall clock at the start. No later change of that clock moves it. */
+  /** The wall-clock time at which the process started. Later clock jumps do not change it. */
   readonly timeOriginMs: number;
   readonly #streams = new Map<string, Prng>();
 
@@ -100,8 +109,8 @@ export class VirtualProcess implements VirtualThread {
   }
 
   /**
-   * Returns the random stream for a purpose. Each has its own, so that a library that pre-fills a pool of
-   * random bytes does not affect the others.
+   * Returns the random stream for a purpose. Each purpose has its own stream, so that a library that
+   * pre-fills a pool of random bytes does not affect the other streams.
    */
   random(purpose: string): Prng {
     let stream = this.#streams.get(purpose);
@@ -134,7 +143,7 @@ export class VirtualProcess implements VirtualThread {
     if (this.usesHttp2 || this.options.machine !== undefined) this.universe.scheduler.needsTurn = true;
   }
 
-  /** Runs `work` now, or when a pause is over. */
+  /** Runs `work` now or, if the process is paused, when it resumes. */
   wake(work: () => unknown, thread: VirtualThread = this): void {
     const { scheduler } = this.universe;
     if (scheduler.nowMs >= this.pausedUntilMs) this.run(work, thread);
@@ -163,8 +172,9 @@ export class VirtualProcess implements VirtualThread {
   }
 
   /**
-   * Returns the application's source line that ran last in the current event. It is also called whenever a
-   * tick is queued, because a database driver writes to its socket one tick after the application called it.
+   * Returns the application's most recent call site in the current event. It is also called whenever a
+   * `nextTick` callback is queued, because a database driver writes to its socket one tick after the
+   * application called it.
    */
   findSite(): string | undefined {
     const atMs = this.universe.scheduler.nowMs;

@@ -6,7 +6,10 @@ export function seededBytes(process: VirtualProcess, count: number): Buffer {
   return Buffer.from(process.random(`${count} bytes`).bytes(count).buffer);
 }
 
-/** Makes random numbers, bytes and UUIDs come from the seed. Each original still checks the arguments. */
+/**
+ * Derives random numbers, bytes and UUIDs from the seed. Node's original functions still validate the
+ * arguments.
+ */
 export function patchRandom(patches: PatchSet): void {
   const { randomBytes, randomFillSync, randomInt } = crypto;
   const bytes = (process: VirtualProcess, count: number): Buffer =>

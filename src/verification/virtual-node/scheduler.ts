@@ -17,11 +17,11 @@ const resolved = Promise.resolve();
  */
 export class VirtualTimeScheduler {
   nowMs = 0;
-  /** Set when simulated code has queued a tick, which may not have run yet. */
+  /** Set when simulated code has queued a `process.nextTick` callback, which may not have run yet. */
   hasTicks = false;
   /** Set when native code may have queued work for the real event loop. */
   needsTurn = false;
-  /** Readings of the clock, and immediates, since the current event began. */
+  /** The numbers of clock reads and of `setImmediate` callbacks since the current event began. */
   clockReads = 0;
   immediateCount = 0;
   readonly #events = new Heap<Event>(
@@ -53,7 +53,7 @@ export class VirtualTimeScheduler {
     this.#immediates.push(run);
   }
 
-  /** Stops virtual time until `work`, which is real, has settled. */
+  /** Stops virtual time until `work`, a real (not simulated) asynchronous operation, has settled. */
   hold(work: Promise<unknown>): void {
     this.#holds += 1;
     const release = (): void => {

@@ -262,7 +262,10 @@ function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: Vir
   };
 }
 
-/** Returns how the socket takes bytes: as a stream, or through the buffers of its `onread` option. */
+/**
+ * Returns the function that delivers incoming bytes to the socket: into its stream, or through the buffers of
+ * its `onread` option.
+ */
 function readerOf(socket: NodeSocket): (bytes: Buffer) => boolean {
   const symbols = Object.getOwnPropertySymbols(socket);
   const field = (name: string) =>

@@ -9,7 +9,10 @@ interface CryptoJob {
   ondone?: AnyFunction;
 }
 
-/** A job returns its result, returns a promise (Web Crypto), or calls `ondone`. */
+/**
+ * Virtualizes a crypto job of the thread pool. Such a job returns its result, returns a promise (Web Crypto),
+ * or calls `ondone`.
+ */
 export function virtualizeCryptoJob(resource: object, process: VirtualProcess): void {
   const job = resource as CryptoJob;
   const { run } = job;
@@ -32,7 +35,7 @@ interface ZlibHandle {
   writeSync: AnyFunction;
 }
 
-/** Takes over a zlib stream. Each write is executed synchronously, in a later simulated event. */
+/** Virtualizes a zlib stream. Each write is executed synchronously, in a later simulated event. */
 export function virtualizeZlibStream(resource: object, process: VirtualProcess): void {
   const handle = resource as ZlibHandle;
   const { init } = handle;
@@ -68,7 +71,10 @@ export function patchWebAssembly(patches: PatchSet): void {
   }
 }
 
-/** Files can be read. Other asynchronous access ends the run, and the standard streams are captured. */
+/**
+ * Patches `node:fs` so that simulated code can read files. Any other asynchronous file access ends the run,
+ * and the standard streams are captured.
+ */
 export function patchFiles(patches: PatchSet): void {
   const read = (process: VirtualProcess, path: string, options?: undefined): Promise<unknown> =>
     process.deliver((async () => fs.readFileSync(path, options))());

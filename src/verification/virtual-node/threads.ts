@@ -7,7 +7,10 @@ import { ThreadModuleLoader } from './modules/modules.ts';
 import type { PatchSet } from './patch.ts';
 import { currentThread, type Environment, type VirtualThread } from './process.ts';
 
-/** A worker runs its own copy of a module, on the events of the process that started it. */
+/**
+ * Virtualizes worker threads. A worker runs its own copy of a module, in the simulated event loop of the
+ * process that started it.
+ */
 export function patchWorkers(patches: PatchSet): void {
   const Worker = new Proxy(workerThreads.Worker, {
     construct(Real, [file, options], newTarget) {

@@ -4,8 +4,9 @@ import { limits } from './limits.ts';
 import type { AnyFunction, PatchSet } from './patch.ts';
 import { captureContext, type VirtualThread } from './process.ts';
 
-// Timers are taken over as Node creates them, not by replacing `setTimeout`. That includes Node's own timers,
-// such as those of sockets and of `AbortSignal.timeout`, and those of code that kept a copy of the function.
+// Timers are intercepted as Node creates them, not by replacing `setTimeout`. This also covers Node's
+// internal timers, such as those of sockets and of `AbortSignal.timeout`, and timers set by code that kept a
+// reference to the original function.
 
 const arm = Symbol('arm');
 
@@ -108,7 +109,8 @@ export function virtualizeImmediate(resource: object, thread: VirtualThread): vo
   const inContext = captureContext();
   const run = (): void => inContext(() => callback.apply(immediate, immediate._argv ?? []));
   let hasFired = false;
-  // The real event loop calls this only if native code created the immediate during a real turn.
+  // The real event loop calls this only if native code called `setImmediate` during a turn of the real event
+  // loop.
   const fire = (): void => {
     if (hasFired || !immediate._onImmediate) return;
     hasFired = true;

@@ -26,11 +26,14 @@ export class VirtualCluster {
   isOver = false;
   /** Whether the run has ended. Its sockets are closed, so none of its code may run again. */
   isClosed = false;
-  /** Returns the application's line on the current stack, if it is wanted. */
+  /**
+   * Returns the application's call site from the current stack trace, or undefined if call sites are not
+   * being recorded.
+   */
   siteOnStack: () => string | undefined = () => undefined;
-  /** Returns what the current process starts in place of this definition of a service. */
+  /** A hook that may replace a service definition before the current process starts the service. */
   adaptService: <Definition>(definition: Definition) => Definition = (definition) => definition;
-  /** Sees each timeout and interval while it is created. */
+  /** Called for each timeout and interval as it is created. */
   onTimeout: ((timeout: VirtualTimeout) => void) | undefined;
   readonly #processes: VirtualProcess[] = [];
 

@@ -121,7 +121,7 @@ it('does not advance as_of while a source is down, but loads the other sources',
     text: expect.stringContaining('booking was not loaded'),
   });
 
-  // Booking restarts with a new database, in which the old ids mean something else.
+  // The booking service restarts with a new database, in which the old ids refer to different rows.
   rmSync(dirname(shop.databaseOf('booking').file), { recursive: true });
   await shop.resume('booking');
   await admin.send('POST', '/analytics/etl/run');

@@ -7,7 +7,10 @@ import { expectExactBarberMetrics, newAdmin, runWorkloadWithProcessKills } from 
 import { generateSampleChats, seedChats } from './testing/seed.ts';
 import { AnalyticsTestWorkload } from './testing/workload.ts';
 
-/** The PostgreSQL case needs the server that `*.postgres.test.ts` use. SEED repeats a workload. */
+/**
+ * The PostgreSQL case needs the server that `*.postgres.test.ts` use. Set the environment variable SEED to
+ * replay a workload.
+ */
 it.each(['SQLite', 'PostgreSQL'])(
   'all statistics are exact after kills during ETL loads on %s',
   async (engine) => {
@@ -21,7 +24,7 @@ it.each(['SQLite', 'PostgreSQL'])(
     for (let count = 0; count < 4; count++) await workload.hire();
     for (let count = 0; count < 20; count++) await workload.step();
 
-    // A new warehouse has to backfill, on SQLite 600,000 messages, while the kills go on.
+    // A new warehouse has to backfill (600,000 messages in the SQLite case) while processes are being killed.
     await shop.halt('analytics');
     rmSync(join(shop.dataFolder, 'data/analytics-1'), { recursive: true });
     if (place === undefined) {

@@ -4,7 +4,7 @@
  */
 export const csvFormulaStartPattern = /^(\s*[=+\-@]|[\t\r\n])/;
 
-/** Makes the response a file of RFC 4180, with a header line. Null is an empty cell. */
+/** Sends the rows as a CSV download (RFC 4180) with a header line. Null becomes an empty cell. */
 export function toCsvDownload<Row>(
   response: { header(name: string, value: string): void },
   name: string,

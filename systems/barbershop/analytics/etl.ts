@@ -80,7 +80,8 @@ export class EtlPipeline {
       } catch (cause) {
         const error = describeError(cause);
         requested?.reject(unavailable(error));
-        // After a failed write DuckDB serves nothing until it is opened again, which a restart does.
+        // After a failed write DuckDB rejects all queries until the database is reopened, so the error is
+        // rethrown to make the service restart.
         if (error.includes('database has been invalidated')) throw cause;
         if (error !== this.#lastError && !this.#closing.signal.aborted)
           log.warn({ status: 'ETL delayed', error });

@@ -49,7 +49,10 @@ export class EtlExtractor {
     return this.#checkpoint.asOfMs;
   }
 
-  /** Loads everything that the source has committed so far. A failure keeps the batches before it. */
+  /**
+   * Loads everything that the source has committed so far. After a failure, the batches already loaded are
+   * kept.
+   */
   async catchUp(signal: AbortSignal): Promise<void> {
     this.share = 0;
     await this.#readEvents(signal);
@@ -60,7 +63,7 @@ export class EtlExtractor {
     this.share = 1;
   }
 
-  /** Records that all of the source up to this time is in the reports. */
+  /** Records that the reports include everything that the source committed up to this time. */
   complete(asOfMs: number): Promise<void> {
     return this.#commit(emptyBatch(), { asOfMs });
   }
@@ -96,7 +99,7 @@ export class EtlExtractor {
     } while (this.#checkpoint.cursor.position < head);
   }
 
-  /** Loads one batch of the first table that is left. */
+  /** Loads one batch of the first table that the backfill has not finished. */
   async #backfill(signal: AbortSignal): Promise<void> {
     const [batch, isFull] = this.#newBatch();
     let { tables, after } = this.#checkpoint.backfill;

@@ -2,7 +2,7 @@ export const limits = {
   port: 8230,
   intervalS: 10,
   intervalSMax: 86_400,
-  /** DuckDB's own memory. Beyond it, it spills to a folder beside the warehouse. */
+  /** DuckDB's memory limit. Beyond it, DuckDB spills to a folder beside the warehouse file. */
   memoryMb: 144,
   threads: 2,
   /** A batch is loaded once it has this many rows, or has been extracted for this long. */

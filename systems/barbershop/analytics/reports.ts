@@ -23,7 +23,7 @@ export interface DateRange {
 
 const report = readSqlScript('report');
 
-/** The statistics of a barber who has no facts. */
+/** The statistics of a barber who has no rows in the fact tables. */
 const noMetrics = {
   ...Object.fromEntries(BarberMetrics.keyof().options.map((name) => [name, 0])),
   median_response_s: null,

@@ -77,7 +77,7 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
   });
 }
 
-/** Opens the warehouse and what works on it. The ETL stops as soon as the service drains. */
+/** Opens the warehouse and the components that use it. The ETL stops as soon as the service drains. */
 async function openAnalytics(context: ServiceContext, warehouseMemoryMb: number) {
   const file = join(context.env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
   const check = createGrpcUserLookup(context);

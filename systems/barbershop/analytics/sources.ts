@@ -8,10 +8,10 @@ export interface EtlSource<Types extends readonly EventType[] = readonly EventTy
   readonly service: string;
   /** The tables that it exports, in backfill order. */
   readonly tables: readonly SourceTableName[];
-  /** The tables of the warehouse that are filled from it. */
+  /** The warehouse tables that are filled from this source. */
   readonly targets: readonly string[];
   readonly events: Types;
-  /** Adds the rows that an event stands for. */
+  /** Converts an event into warehouse rows and adds them to the batch. */
   stage(event: Received<Types>, batch: RowBatch): void;
 }
 

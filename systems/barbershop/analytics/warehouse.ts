@@ -10,7 +10,7 @@ import type { ExportCursor, RowBatch, SourceTableName } from './wire.ts';
 /** How far a source has been loaded. */
 export interface EtlCheckpoint {
   readonly cursor: FeedCursor;
-  /** The tables that the backfill has yet to read, and how far it is in the first. */
+  /** The tables that the backfill has yet to read, and its cursor in the first of these tables. */
   readonly backfill: { readonly tables: readonly SourceTableName[]; readonly after: ExportCursor };
   /** Everything that the source committed before this time is loaded. */
   readonly asOfMs?: number | undefined;
@@ -77,7 +77,7 @@ export class Warehouse {
   readonly #loads: Lane;
   readonly #instance: DuckDBInstance;
 
-  /** Rejects with `failed_precondition` if another process has the file, or a later version wrote it. */
+  /** Rejects with `failed_precondition` if another process has the file open, or a later version wrote it. */
   static async open(file: string, memoryMb: number = limits.memoryMb): Promise<Warehouse> {
     mkdirSync(dirname(file), { recursive: true });
     const instance = await DuckDBInstance.create(file, {
@@ -112,7 +112,10 @@ export class Warehouse {
     return this.#loads.run(readCheckpoints);
   }
 
-  /** Commits a batch, its effect on the reports and its checkpoint together. `first` is SQL to run before. */
+  /**
+   * Commits a batch, its effect on the reports and its checkpoint in one transaction. `first` is an SQL
+   * statement to run at the start of that transaction.
+   */
   load(
     batch: RowBatch,
     saved?: { source: string; checkpoint: EtlCheckpoint },

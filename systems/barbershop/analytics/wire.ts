@@ -1,6 +1,9 @@
 import type { AppointmentState } from '../booking/states.ts';
 
-/** Rows as the sources export them and the warehouse stages them. None has text or a customer's name. */
+/**
+ * Rows as the sources export them and the warehouse stages them. No row contains message text or a customer's
+ * name.
+ */
 export interface ExportedRows {
   barbers: [
     employeeId: number,

@@ -109,7 +109,8 @@ export class AccountLifecycle {
       isWrong = !(await passwords.isRight(normalizeUnicode(password), account?.password));
       return isWrong ? undefined : account;
     } finally {
-      // The attempt is also refunded if the password could not be checked, which is not the user's fault.
+      // The attempt is also removed from the count of failed sign-ins if the password could not be checked,
+      // which is not the user's fault.
       if (!isWrong) await attempts.takeBack(username, address);
     }
   }

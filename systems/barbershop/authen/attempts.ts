@@ -14,8 +14,9 @@ interface Subject {
 
 /**
  * Counts failed sign-ins across all instances. An attempt is counted before its password is checked, so that
- * concurrent attempts cannot bypass the limit, and refunded unless it fails. Unknown accounts count too.
- * If a failover leaves a write unconfirmed, the count errs high: counting is repeated, and a refund is not.
+ * concurrent attempts cannot bypass the limit, and is subtracted again unless it fails. Attempts on unknown
+ * accounts count too. If a failover leaves a write unconfirmed, the count errs high: an increment is retried,
+ * and a decrement is not.
  */
 export class SignInAttempts {
   readonly #database: Database<AuthenTables>;
@@ -64,7 +65,7 @@ export class SignInAttempts {
     const nowMs = this.#nowMs;
     const first = { count: Math.max(change, 0), ends_at_ms: nowMs + limits.attemptsWindowMs };
     const isOver = sql`sign_in_attempts.ends_at_ms <= ${nowMs}`;
-    // The sum can be negative, if a refunded attempt was counted in the previous window.
+    // The sum can be negative, if the attempt being subtracted was counted in the previous window.
     const sum = sql`sign_in_attempts.count + ${change}`;
     return this.#database
       .insertInto('sign_in_attempts')
@@ -107,8 +108,8 @@ function subjectsOf(username: string, address: string): readonly Subject[] {
 }
 
 /**
- * Hashes an attempt's subject. Only the digest is stored, because users sometimes type a password into the
- * name field.
+ * Hashes the account name, the address or both, by which attempts are counted. Only the digest is stored,
+ * because users sometimes type a password into the name field.
  */
 function digest(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('base64url');

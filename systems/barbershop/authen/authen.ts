@@ -14,7 +14,7 @@ import { UserRepository } from './users.ts';
 
 export type AuthenStartContext = ServiceContext<AuthenTables> & { readonly guard: Guard<AuthenTables> };
 
-/** The components of an instance. */
+/** The components of one instance of the authen service. */
 export type AuthenComponents = Awaited<ReturnType<typeof createAuthenComponents>>;
 
 export async function createAuthenComponents(

@@ -34,7 +34,7 @@ export class UserChangeFeed {
       .execute();
   }
 
-  /** Wakes this instance's long polls after the transaction of `note` has committed. */
+  /** Wakes this instance's long polls. Call it after the transaction in which `note` ran has committed. */
   noted(): void {
     this.#noted.abort();
     this.#noted = new AbortController();

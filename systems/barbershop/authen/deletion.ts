@@ -8,15 +8,16 @@ import { eraseUser } from './users.ts';
 type Context = ActionContext<UserDeletion, AuthenTables>;
 
 /**
- * The authen service's actions for both kinds of account deletion. `announce` revokes the tokens of an erased
- * user.
+ * The authen service's actions for account deletion by two-phase commit and by saga. `announce` revokes the
+ * tokens of an erased user.
  */
 export function authenDeletionActions(
   clock: Clock,
   announce: (userId: number) => Promise<void>,
 ): Record<string, Action<UserDeletion, AuthenTables>> {
   const erase = ({ tx, input }: Context): Promise<boolean> => eraseUser(tx, input.userId);
-  // This runs after the commit: the change feed needs an exclusive transaction, and the action's is not.
+  // This runs after the commit, because the change feed needs an exclusive transaction, and the action's
+  // transaction is not exclusive.
   const after = ({ input }: Pick<Context, 'input'>): Promise<void> => announce(input.userId);
   return {
     'delete-account': { ...deletionActionDefaults, prepare: authorize, commit: erase, after },
@@ -42,7 +43,8 @@ export function authenDeletionActions(
 }
 
 /**
- * Checks the caller's session, because a gateway that has just started may not know yet that it has ended.
+ * Checks the caller's session, because a gateway that has just started may not know yet that the session has
+ * ended.
  */
 async function authorize({ tx, input: { userId, by } }: Context): Promise<void> {
   const sessionOf = async (id: number): Promise<number | undefined> =>

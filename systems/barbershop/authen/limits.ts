@@ -1,4 +1,4 @@
-/** Bounds and times of authen. */
+/** Limits and timeouts of the authen service. */
 export const limits = {
   port: 8200,
   /** The body limit, which fits the longest sign-up with a margin. */
@@ -8,7 +8,7 @@ export const limits = {
   usernameLengthMax: 32,
   passwordLengthMax: 128,
   nameLengthMax: 16,
-  /** Users in one response. `?after=<id>` returns the next page. */
+  /** The maximum number of users in one response. `?after=<id>` returns the next page. */
   usersListedMax: 10_000,
   /** The maximum rows whose username key is backfilled in one statement. */
   keysFilledMax: 200,
@@ -28,15 +28,15 @@ export const limits = {
   /** Attempts per account, across all addresses. */
   attemptsOnAccountMax: 1_000,
 
-  /** The lifetime of a token. A refresh starts a new one. */
+  /** The lifetime of a token. A refresh issues a new token with a full lifetime. */
   tokenLifetimeMs: 15 * 60_000,
   /** After this time a user has to sign in again. */
   sessionMsMax: 30 * 24 * 3_600_000,
 
-  /** How often instances load new keys, and delete expired keys and attempts. */
+  /** How often instances load new signing keys, and delete expired keys and sign-in attempt counters. */
   upkeepMs: 60_000,
 
-  /** Changed users in one response. */
+  /** The maximum number of changed users in one response. */
   changesReadMax: 1_000,
   /** How long a request waits for a change, and how often changes by other instances are polled. */
   changesWaitMs: 2_000,

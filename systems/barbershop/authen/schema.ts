@@ -52,9 +52,9 @@ export const migrations: Migrations<AuthenTables> = [
     'UPDATE changes SET until_ms = at_ms',
   ],
   [
-    // The column holds `usernameKey(username)`. It is not unique, because accounts from before this column
-    // may share a key. It is null until `UserRepository.fillKeys` has seen a row that a program without the
-    // column inserted.
+    // The column holds `usernameKey(username)`. It is not unique, because accounts created before this column
+    // existed may share a key. In a row that an older release inserted, it is null until
+    // `UserRepository.fillKeys` backfills it.
     'ALTER TABLE users ADD COLUMN username_key TEXT',
     'CREATE INDEX users_by_username_key ON users (username_key)',
   ],

@@ -49,7 +49,8 @@ it('all instances sign with the same keys, and no token is refused while they ch
         seen.add(kid);
       }
       expect(first.publicKeys.keys.length).toBeLessThanOrEqual(2);
-      // Take small steps until the new key signs, and large ones while nothing changes.
+      // Advance the clock in small increments until the new key is used for signing, and in large increments
+      // while nothing changes.
       const isChanging = clock.atMs < changedAtMs + 2 * keyAnnouncedMs;
       clock.atMs += keyAnnouncedMs * (isChanging ? 0.5 : 12);
     }

@@ -15,7 +15,7 @@ export interface User {
   readonly lastName: string;
   readonly userType: UserType;
   readonly ratingTenths: number;
-  /** Tokens of an earlier session are no longer valid. */
+  /** The user's current session number. Tokens with an earlier session number are no longer valid. */
   readonly session: number;
 }
 
@@ -37,7 +37,7 @@ const columns = [
 
 const nextSession = sql<number>`session + 1`;
 
-/** The users in the database. Finding and listing them goes to the replicas. */
+/** The users in the database. Lookups and listings are served by the read replicas. */
 export class UserRepository {
   readonly #database: Database<AuthenTables>;
   readonly #changes: UserChangeFeed;
@@ -87,7 +87,10 @@ export class UserRepository {
     });
   }
 
-  /** Computes the missing username keys. SQL cannot: its case folding differs between databases. */
+  /**
+   * Computes the missing username keys. This cannot be done in SQL, because case folding differs between
+   * databases.
+   */
   async fillKeys(): Promise<void> {
     const missing = this.#database
       .selectFrom('users')
@@ -98,7 +101,7 @@ export class UserRepository {
       const cases = rows.map(({ id, username }) => sql`WHEN ${id} THEN ${usernameKey(username)}`);
       const ids = rows.map(({ id }) => id);
       const keys = { username_key: sql<string>`CASE id ${sql.join(cases, sql` `)} END` };
-      // Exclusive, so that instances that start together do not deadlock on these rows.
+      // The transaction is exclusive, so that instances that start together do not deadlock on these rows.
       await this.#database.exclusively((tx) =>
         tx.updateTable('users').set(keys).where('id', 'in', ids).execute(),
       );

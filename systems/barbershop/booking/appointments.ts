@@ -9,7 +9,7 @@ export interface Appointment extends AppointmentSlot {
   readonly id: number;
   readonly employeeId: number;
   readonly customerId: number;
-  /** The barber's zone when it was booked. */
+  /** The barber's time zone when the appointment was booked. */
   readonly timeZone: string;
   readonly price: number;
   readonly state: AppointmentState;
@@ -40,7 +40,10 @@ export const findAppointment = (
   id: number,
 ): Promise<Appointment | undefined> => all(from).where('id', '=', id).executeTakeFirst();
 
-/** Lists a user's appointments: the next one first, and then the past ones from the latest back. */
+/**
+ * Lists a user's appointments: upcoming ones first, starting with the next, and then past ones, most recent
+ * first.
+ */
 export const appointmentsOf = (
   from: BookingDatabaseReader,
   userId: number,

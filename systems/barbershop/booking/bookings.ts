@@ -107,7 +107,8 @@ export class BookingOperations {
       const expiresAtMs = clock.wallMs() + confirmMs;
       return addAppointment(tx, offer, (added) => sagas.booking.start({ ...added, expiresAtMs }, { tx }));
     });
-    // A failure of this wait is ignored, because the slot is booked whether or not chat is available.
+    // A failure of this wait is ignored, because the slot is booked whether or not the chat service is
+    // available.
     await sagas.booking
       .wait(appointment.transactionId, { until: 'post-request', timeoutMs: limits.noticeWaitMs })
       .catch(() => {});

@@ -17,7 +17,7 @@ export interface DeletionDependencies {
   readonly clock: Clock;
 }
 
-/** The booking service's actions for both kinds of account deletion. */
+/** The booking service's actions for account deletion by two-phase commit and by saga. */
 export function bookingDeletionActions(
   parts: DeletionDependencies,
 ): Record<string, Action<UserDeletion, BookingTables>> {

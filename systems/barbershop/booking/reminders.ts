@@ -8,7 +8,10 @@ import { appointmentNoticeOf } from './sagas.ts';
 
 export const ReminderJob = defineJob('remind', z.object({ id: z.int() }));
 
-/** Schedules a reminder, unless the appointment is within a day, when the confirmation notice suffices. */
+/**
+ * Schedules a reminder, unless the appointment is within a day, in which case the confirmation message
+ * suffices.
+ */
 export async function planReminder(
   tx: BookingTransaction,
   { id, startsAtMs }: Appointment,

@@ -22,7 +22,8 @@ const Booking = z.object({
   expiresAtMs: z.number(),
 });
 
-// A notice is retried without limit, so that an outage of chat delays it instead of cancelling the booking.
+// Posting a system message is retried without limit, so that an outage of the chat service delays the message
+// instead of cancelling the booking.
 const inChat = { service: 'chat', action: 'post-notice', attemptsMax: Number.POSITIVE_INFINITY };
 
 /** Commits if the barber confirms, and is aborted otherwise. */
@@ -47,7 +48,7 @@ const booking = defineSaga('booking', Booking)
     },
   });
 
-/** Posts a notice after the booking saga has ended. */
+/** Posts a system message in the chat after the booking saga has ended. */
 const notice = defineSaga<SystemChatMessage>('booking-notice').remote('post', inChat);
 
 export const bookingSagas = { booking, notice };

@@ -122,7 +122,8 @@ export const booking = implement(BookingApi, {
     },
   },
   consumers: {
-    // Handles `DELETE /authen/users/delete/<id>`, which is not a cross-service transaction.
+    // Erases a user who was deleted with `DELETE /authen/users/delete/<id>`, which publishes an event instead
+    // of running a cross-service transaction.
     'erase-user': {
       on: UserDeleted,
       handle: ({ payload }, { tx, sagas, state }) => eraseUser(tx, payload.userId, { ...state, sagas }),

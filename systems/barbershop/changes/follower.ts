@@ -6,7 +6,7 @@ import { abortableSleep } from './pause.ts';
 export interface UserChangeFollowerOptions {
   /** The name of the consumer, for the log. */
   readonly follower: string;
-  /** The last change that the consumer already has. */
+  /** The feed position of the last change that the consumer already has. */
   readonly after: number;
   /** Long-polls for the next changes, in order. Resolves to an empty list if none occurs for a while. */
   readonly next: (after: number, signal: AbortSignal) => Promise<readonly ChangedUser[]>;
@@ -35,7 +35,9 @@ export class UserChangeFollower {
     this.#over = this.#follow();
   }
 
-  /** Resolves when that change has been delivered, or at once while delivery is failing. */
+  /**
+   * Resolves when the change at feed position `at` has been delivered, or at once while delivery is failing.
+   */
   async hasReceived(at: number): Promise<void> {
     while (this.#after < at && this.#failures === 0 && !this.#closing.signal.aborted)
       await this.#turn.promise;

@@ -11,7 +11,7 @@ export interface AdmittedChatMember {
   readonly person: ChatUser;
   /** The client already has the messages up to this sequence number. */
   readonly seq: number;
-  /** The client wants presence, typing and read events, which older clients do not. */
+  /** Whether the client wants presence, typing and read events. Older clients do not request them. */
   readonly isLive: boolean;
 }
 
@@ -22,7 +22,10 @@ export interface ChatAdmissionDependencies {
   readonly identities: IdentityVerifier<ChatUser>;
 }
 
-/** Admits a member of a chat, by token or by ticket. Rejects with the error to send to the client. */
+/**
+ * Authenticates a member of a chat, by token or by single-use WebSocket ticket. Rejects with the error to
+ * send to the client.
+ */
 export async function admitChatMember(
   parts: ChatAdmissionDependencies,
   identifier: string,

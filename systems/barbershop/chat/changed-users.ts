@@ -15,7 +15,7 @@ export class UserChangeRepository {
     this.#database = database;
   }
 
-  /** Returns the last known change, or 0 before the first. */
+  /** Returns the feed position of the last known change, or 0 if there is none yet. */
   async last(): Promise<number> {
     const row = await this.#database
       .selectFrom('changed_users')

@@ -28,7 +28,7 @@ import { readReceiptFrame } from './wire.ts';
 
 export type ChatStartContext = ServiceContext<ChatTables> & { readonly guard: Guard<ChatTables> };
 
-/** The components of an instance. */
+/** The components of one instance of the chat service. */
 export type ChatComponents = Awaited<ReturnType<typeof createChatComponents>>;
 
 export async function createChatComponents(context: ChatStartContext, environment: ChatEnvironment) {

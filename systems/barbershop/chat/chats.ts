@@ -45,7 +45,7 @@ export class ChatRepository {
     this.#guard = guard;
   }
 
-  /** Returns undefined if one of the two is gone by now, or the employee is deactivated. */
+  /** Returns undefined if the customer or the employee has been deleted, or the employee is deactivated. */
   start(customerId: number, employeeId: number): Promise<Chat | undefined> {
     const members = { customerId, employeeId };
     return this.#guard.write(chatMemberLockKeys(members), async (tx) => {
@@ -91,7 +91,10 @@ export class ChatRepository {
   }
 }
 
-/** Returns undefined if a member is gone. `tx` must be serializable, like those that erase users. */
+/**
+ * Returns undefined if a member has been deleted. `tx` must be serializable, like the transactions that erase
+ * users.
+ */
 export async function addChat(
   tx: Transaction<ChatTables>,
   { customerId, employeeId }: Pick<Chat, 'customerId' | 'employeeId'>,
@@ -129,7 +132,7 @@ export async function removeChat(tx: Transaction<ChatTables>, id: number): Promi
   await tx.deleteFrom('tickets').where('chat_id', '=', id).execute();
   if (chat === undefined) return false;
 
-  // Notices are left out. Their sender is user 0.
+  // System messages, whose sender is user 0, are left out.
   const typed = rows.filter((row) => row.user_id !== 0).sort((one, other) => one.seq - other.seq);
   const { customerId, employeeId } = chat;
   do {
@@ -142,7 +145,7 @@ export async function removeChat(tx: Transaction<ChatTables>, id: number): Promi
   return true;
 }
 
-/** A condition on the table of chats: no member's deletion is in its grace period. */
+/** An SQL condition on the `chats` table: no member's account deletion is in its grace period. */
 export const isChatVisibleSql = sql<boolean>`NOT EXISTS (
   SELECT 1 FROM hidden_users WHERE hidden_users.user_id IN (customer_id, employee_id))`;
 

@@ -125,7 +125,8 @@ export class ChatMemberHandler {
       member.say(errorFrame('This chat was deleted.', id));
       member.close(webSocketCloseCodes.chatDeleted, 'This chat was deleted.');
     }
-    // A message after the member's starting point reaches it through normal delivery.
+    // A resent message is echoed here only if it is not after the connection's starting sequence number. A
+    // later message reaches the member through normal delivery.
     if (verdict.kind === 'known' && verdict.message.seq <= member.firstSeq) {
       member.say(messageFrame(verdict.message));
     }
@@ -149,7 +150,7 @@ export class ChatMemberHandler {
   }
 }
 
-/** Sends the read marks from before the member joined. Later ones arrive as live events. */
+/** Sends the read receipts from before the member joined. Later receipts arrive as live events. */
 function sendReadMarks({ chat, member }: Speaker): void {
   if (chat.customerRead > 0) member.say(readReceiptFrame(chat.customerId, chat.customerRead));
   if (chat.employeeRead > 0) member.say(readReceiptFrame(chat.employeeId, chat.employeeRead));

@@ -6,7 +6,10 @@ import type { ChatTables } from './schema.ts';
 
 type Context = ActionContext<UserDeletion, ChatTables>;
 
-/** The chat service's actions for both kinds of account deletion. `end` closes the connections to a chat. */
+/**
+ * The chat service's actions for account deletion by two-phase commit and by saga. `end` closes the
+ * connections to a chat.
+ */
 export function chatDeletionActions(
   end: (chatId: number) => void,
 ): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<UserDeletion, ChatTables>> {

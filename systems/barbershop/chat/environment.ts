@@ -15,7 +15,7 @@ const schema = {
 export interface ChatEnvironment {
   /** Authen's `host:port`. If undefined, it is looked up in the registry. */
   readonly authen: string | undefined;
-  /** The Redis nodes of the user cache. Without any, the chat instances hold the cache. */
+  /** The Redis nodes of the user cache. If the list is empty, the chat instances hold the cache in memory. */
   readonly userCache: readonly string[];
   /** The address at which other instances reach this one. It is undefined for a single instance. */
   readonly address: string | undefined;

@@ -4,7 +4,10 @@ import type { ServiceContext } from 'holdfast/service';
 import { addTableExportRoute } from '../analytics/export-route.ts';
 import type { ChatTables } from './schema.ts';
 
-/** Exports chats and message metadata for the warehouse's backfill. Notices, from user 0, are omitted. */
+/**
+ * Exports chats and message metadata for the warehouse's backfill. System messages, whose sender is user 0,
+ * are omitted.
+ */
 export function addChatExportRoutes(app: FastifyInstance, context: ServiceContext<ChatTables>): void {
   addTableExportRoute(app, context, {
     name: 'chats',

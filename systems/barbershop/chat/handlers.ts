@@ -78,7 +78,10 @@ const noSuchChat = (): ApiError => new ApiError('not_found', undefined, 'Chat no
 const timeOf = ({ atMs }: { readonly atMs: number }): string => new Date(atMs).toISOString();
 const shown = (chat: Chat) => ({ ...chat, customer_id: chat.customerId, employee_id: chat.employeeId });
 
-/** The URL is at the gateway that received the request, or at this instance if there was none. */
+/**
+ * The URL points to the gateway that received the request, or to this instance if the request did not pass
+ * through a gateway.
+ */
 function connectionTo({ identifier }: Chat, request: OperationRequest) {
   const {
     host = ownAddressOf(request),

@@ -45,7 +45,7 @@ export class MessageWriteBatcher {
     this.#onStored = onStored;
   }
 
-  /** Stores a message and resolves when it is durable. Posts resolve in arrival order. */
+  /** Stores a message and resolves when it is durable. Calls resolve in arrival order. */
   post(post: PostedMessage): Promise<StoreMessageOutcome> {
     if (this.#waiting.length >= limits.messagesWaitingMax) {
       const text = 'Too many messages wait to be stored: try again in a moment.';
@@ -92,7 +92,8 @@ export class MessageWriteBatcher {
       for (const { fail } of batch) fail(unknown ?? error);
       return;
     }
-    // Yield so that callers that already have a result run first, which keeps receipts in message order.
+    // Yield so that callers that already have a result run first, which keeps acknowledgements in message
+    // order.
     await Promise.resolve();
     for (const [chatId, messages] of stored) this.#onStored(chatId, messages);
   }
@@ -128,8 +129,8 @@ export class MessageWriteBatcher {
   }
 
   /**
-   * Handles a batch whose outcome is unknown. A post with an id can safely be stored again. The sender of a
-   * post without one is told that the outcome is unknown.
+   * Handles a batch whose outcome is unknown. A message with a client id can safely be stored again. The
+   * sender of a message without an id is told that the outcome is unknown.
    */
   async #resolve(batch: readonly Waiting[], unknown: unknown): Promise<void> {
     for (const { post, fail } of batch) if (post.clientId === undefined) fail(unknown);

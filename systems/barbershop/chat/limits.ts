@@ -1,9 +1,9 @@
-/** Bounds and times of chat. */
+/** Limits and timeouts of the chat service. */
 export const limits = {
   port: 8210,
   /** The body limit is small, because no request needs a body. */
   bodyBytesMax: 16 * 1024,
-  /** Chats in one response. `?after=<id>` returns the next page. */
+  /** The maximum number of chats in one response. `?after=<id>` returns the next page. */
   chatsListedMax: 10_000,
   /** Chats in one overview (`?offset=` returns the next page), and the length of a message preview. */
   overviewsMax: 100,
@@ -13,7 +13,7 @@ export const limits = {
   historyCountMax: 200,
   /** The highest sequence number of a message. */
   seqMax: 2_147_483_647,
-  /** Random identifiers that are tried until one is new. */
+  /** The maximum number of attempts to generate a random chat identifier that is not in use. */
   identifierTriesMax: 5,
 
   /** Timeout for looking up a user at authen. */
@@ -22,7 +22,7 @@ export const limits = {
   userKeptMs: 3_600_000,
   /** Maximum number of Redis URLs in USER_CACHE. */
   redisShardsMax: 64,
-  /** The silence timeout of a long poll to authen, which always sends data more often than this. */
+  /** The idle timeout of a long poll to authen, which always sends data more often than this. */
   authenSilenceMs: 4_000,
 
   ticketBytes: 32,

@@ -13,22 +13,25 @@ export interface ChatSocketConnection {
 export interface ChatMemberOptions extends ChatSocketConnection {
   readonly clock: Clock;
   readonly userId: number;
-  /** The client wants live events besides messages and notices. */
+  /**
+   * Whether the client wants presence, typing and read events in addition to chat messages and join or leave
+   * notices.
+   */
   readonly isLive: boolean;
-  /** Messages up to this one are not sent to it. */
+  /** Messages up to this sequence number are not sent to this member. */
   readonly seq: number;
-  /** Called when its backlog has drained. */
+  /** Called when the connection's send backlog has drained. */
   readonly onReady: () => void;
-  /** Called when it is disconnected for reading too slowly. */
+  /** Called when the member is disconnected for reading too slowly. */
   readonly onTooSlow: () => void;
 }
 
 /**
- * One user's connection to a chat. It receives every message after its starting point, once and in order.
- * Under backpressure it receives none, and none is buffered for it, since they are in the database.
+ * One user's connection to a chat. It receives every message after its starting sequence number, once and in
+ * order. Under backpressure no messages are sent or buffered, since they can be read from the database later.
  */
 export class ChatMemberConnection {
-  /** The sequence number after which its delivery started. */
+  /** The sequence number after which delivery to this member started. */
   readonly firstSeq: number;
   readonly userId: number;
   readonly isLive: boolean;
@@ -45,7 +48,7 @@ export class ChatMemberConnection {
     this.#seq = options.seq;
   }
 
-  /** The sequence number of the last message sent to it. */
+  /** The sequence number of the last message sent to this member. */
   get seq(): number {
     return this.#seq;
   }
@@ -59,8 +62,9 @@ export class ChatMemberConnection {
   }
 
   /**
-   * Sends the messages after the last one it received. Returns false if there is a gap. Under backpressure it
-   * reports no gap, since the member is caught up once it is ready.
+   * Sends the messages that follow the last message this member received. Returns false if there is a gap.
+   * Under backpressure it reports no gap, since the missed messages are delivered once the backlog has
+   * drained.
    */
   deliver(batch: EncodedMessageBatch): boolean {
     if (!this.isReady) return true;

@@ -17,7 +17,7 @@ export interface PostedMessage {
 }
 
 export interface Message extends Omit<PostedMessage, 'chatId'> {
-  /** Its position in the chat: 1 for the first, without gaps. */
+  /** The message's position in the chat: 1 for the first message, without gaps. */
   readonly seq: number;
   readonly atMs: number;
 }
@@ -37,7 +37,7 @@ export type StoreMessageOutcome =
 type Tx = Transaction<ChatTables>;
 type Row = Selectable<ChatTables['messages']>;
 
-/** The messages in the database, which gives each its position. */
+/** The messages in the database, which assigns each message its sequence number. */
 export class MessageRepository {
   readonly #database: Database<ChatTables>;
   readonly #clock: Clock;
@@ -50,7 +50,8 @@ export class MessageRepository {
   }
 
   /**
-   * Stores all posts in one transaction. The number of statements is constant, unless some posts are resends.
+   * Stores all messages in one transaction. The number of statements is constant, unless some messages are
+   * resends.
    */
   store(posts: readonly PostedMessage[]): Promise<readonly StoreMessageOutcome[]> {
     const atMs = Math.round(this.#clock.wallMs());
@@ -140,8 +141,8 @@ export class MessageRepository {
 }
 
 /**
- * Reads chats and locks their rows. The locks are needed because deletions and notices do not use exclusive
- * transactions.
+ * Reads chats and locks their rows. The locks are needed because deletions and system messages do not use
+ * exclusive transactions.
  */
 async function takeChats(tx: Tx, ids: readonly number[]): Promise<Chat[]> {
   if (ids.length === 0) return [];
@@ -154,7 +155,10 @@ async function takeChats(tx: Tx, ids: readonly number[]): Promise<Chat[]> {
     .execute();
 }
 
-/** Inserts the posts that are new and in one of the chats. Returns their rows by the index of the post. */
+/**
+ * Inserts the messages that are new and belong to one of the given chats. Returns their rows, keyed by each
+ * message's index in the batch.
+ */
 async function append(
   tx: Tx,
   chats: readonly Chat[],

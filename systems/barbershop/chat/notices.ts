@@ -12,8 +12,8 @@ export type SystemChatMessage = z.infer<typeof SystemChatMessage>;
 const sender = { user_id: 0, author: 'Barbershop' };
 
 /**
- * Posts a message of the barbershop itself in the latest chat of two users, and starts one if there is none.
- * It publishes no `MessageSent`, which is for what people type.
+ * Posts a system message in the latest chat of two users, and starts a chat if there is none. It publishes no
+ * `MessageSent` event, which is only for messages that users write.
  */
 export function postSystemMessageAction(
   { clock, random }: Host,

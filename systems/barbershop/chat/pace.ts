@@ -31,7 +31,7 @@ export class MessageBatchDelay {
     const isGathering = nowMs < this.#busyUntilMs && waitingCount < limits.gatheredMessagesMax;
     const waitMs = isGathering ? this.#lastWriteMs + limits.gatherMs - nowMs : 0;
 
-    // Even without a wait, posts that arrive in this turn of the event loop join the batch.
+    // Even without a wait, messages that arrive in this turn of the event loop join the batch.
     await (waitMs > 0 ? after(this.#clock, waitMs) : nextTurn());
     this.#lastWriteMs = this.#clock.nowMs();
   }

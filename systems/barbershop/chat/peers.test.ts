@@ -19,7 +19,7 @@ it('links to the instances that the registry lists later', async () => {
   const { identifier } = await chat.startChat(anna, ben);
   const here = chat.connect(0, `${identifier}?live=1`, anna.headers);
   chat.connect(1, `${identifier}?live=1`, ben.headers);
-  // Presence is not in the database: it travels over links only.
+  // Presence is not stored in the database: it is sent only over the connections between chat instances.
   await expect
     .poll(() => here.heard.findLast(({ user_ids }) => user_ids)?.user_ids, { timeout: 5_000 })
     .toEqual([anna.id, ben.id]);

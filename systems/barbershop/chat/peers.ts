@@ -17,7 +17,7 @@ import {
   peerMessageKinds,
 } from './wire.ts';
 
-/** The only kind of request on these links. */
+/** The only kind of request that chat instances send to each other. */
 const cacheRequest = 1;
 
 interface PeerTargets {
@@ -48,7 +48,7 @@ export class ChatPeerLinks {
   /** True while the registry does not list this instance, so that new instances may not know of it. */
   #isUnlisted = false;
   #unwatch: (() => void) | undefined;
-  /** Links that missed a notification because of backpressure. */
+  /** The links to other instances on which a notification was dropped because of backpressure. */
   readonly #behind = new Set<Link>();
   #timer: Timer | undefined;
 

@@ -4,14 +4,15 @@ import type { ChatRoomRegistry } from './rooms.ts';
 import { encodeChatPeerNotification, peerMessageKinds, presenceFrame } from './wire.ts';
 
 /**
- * Tracks who is in a chat, across instances. Instances exchange the full set, not joins and leaves, so only
- * the latest update matters. An instance's set counts as long as that instance is reachable.
+ * Tracks who is in a chat, across instances. Instances exchange the full set of present users, not joins and
+ * leaves, so only the latest update matters. An instance's set is included as long as that instance is
+ * reachable.
  */
 export class PresenceTracker {
   readonly #rooms: ChatRoomRegistry;
   /** The users present at each reachable instance, by chat. */
   readonly #elsewhere = new Map<Link, Map<number, readonly number[]>>();
-  /** The chats whose presence each link has yet to receive. */
+  /** For each link to another instance, the chats whose presence update has not been sent yet. */
   readonly #unsent = new Map<Link, Set<number>>();
 
   constructor(rooms: ChatRoomRegistry) {
@@ -55,7 +56,10 @@ export class PresenceTracker {
     this.show(chatId);
   }
 
-  /** Updates that the link cannot take now are sent once it has drained. */
+  /**
+   * Sends pending presence updates to another instance. Updates held back by backpressure are sent once the
+   * link has drained.
+   */
   send(link: Link): void {
     const unsent = this.#unsent.get(link);
     for (const chatId of unsent ?? []) {

@@ -11,16 +11,17 @@ export interface ReadReceipt {
 }
 
 /**
- * Stores how far each member has read. A mark never decreases or passes the last message. Marks that arrive
- * during a database write share the next transaction, keeping one per member.
+ * Stores read receipts, which record how far each member has read. A receipt never decreases or passes the
+ * last message. Receipts that arrive during a database write share the next transaction, which keeps one
+ * receipt per member.
  */
 export class ReadReceiptStore {
   readonly #database: Database<ChatTables>;
   readonly #onMoved: (mark: ReadReceipt) => void;
-  /** The pending marks, by chat and user. */
+  /** The pending read receipts, by chat and user. */
   #waiting = new Map<string, ReadReceipt>();
   #present: Promise<void> = Promise.resolve();
-  /** The write that will store the pending marks. */
+  /** The write that will store the pending read receipts. */
   #next: Promise<void> | undefined;
 
   constructor(database: Database<ChatTables>, onMoved: (mark: ReadReceipt) => void) {
@@ -28,7 +29,7 @@ export class ReadReceiptStore {
     this.#onMoved = onMoved;
   }
 
-  /** Stores a mark and resolves when it is durable. */
+  /** Stores a read receipt and resolves when it is durable. */
   set(mark: ReadReceipt): Promise<void> {
     const whose = `${mark.chat.id} ${mark.userId}`;
     const known = this.#waiting.get(whose);
@@ -38,7 +39,7 @@ export class ReadReceiptStore {
   }
 
   async #storeAll(): Promise<void> {
-    // Marks that arrive in this turn of the event loop join the batch.
+    // Read receipts that arrive in this turn of the event loop join the batch.
     await new Promise((resolve) => setImmediate(resolve));
     await this.#present.catch(() => {});
     const marks = [...this.#waiting.values()];

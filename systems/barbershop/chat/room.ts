@@ -19,7 +19,10 @@ export class ChatRoom {
     this.#messages = messages;
   }
 
-  /** Delivers newly stored messages without reading them back. Returns false if `deliver` must catch up. */
+  /**
+   * Delivers newly stored messages without reading them back from the database. Returns false if a member has
+   * a gap, which `deliver` must then fill.
+   */
   take(stored: readonly Message[]): boolean {
     return stored.length > 0 && !this.#isReading && this.#give(stored);
   }
@@ -49,7 +52,9 @@ export class ChatRoom {
     return messages.length === limits.messagesReadMax;
   }
 
-  /** Returns whether all ready members are up to date. */
+  /**
+   * Delivers the messages, and returns whether all members that are not under backpressure are up to date.
+   */
   #give(messages: readonly Message[]): boolean {
     let isComplete = true;
     for (const batch of encodeMessageBatches(messages)) {

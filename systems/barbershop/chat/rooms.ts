@@ -91,7 +91,10 @@ export class ChatRoomRegistry {
     this.#isClosed = true;
   }
 
-  /** Reads and delivers new messages. `mayBeGone`: this instance may have missed the chat's deletion. */
+  /**
+   * Reads and delivers new messages. `mayBeGone` means that this instance may have missed the chat's
+   * deletion.
+   */
   async deliver(chatId: number, mayBeGone = false): Promise<void> {
     const { host, log } = this.#context;
     if (this.#isClosed) return;

@@ -22,7 +22,7 @@ const serverOptions = {
   closeTimeout: limits.closeTimeoutMs,
 };
 
-/** The WebSockets of an instance, from their first request to their end. */
+/** Manages the WebSockets of an instance, from the upgrade request until they close. */
 export class ChatSocketServer {
   readonly #options: ChatSocketServerOptions;
   readonly #context: Pick<ServiceContext, 'host' | 'log' | 'meter'>;
@@ -66,7 +66,7 @@ export class ChatSocketServer {
       socket.close(webSocketCloseCodes.restarting, 'Come back in a moment.');
   }
 
-  /** Resolves when all have closed: ws cuts off those that take too long. */
+  /** Resolves when all sockets have closed. The ws library terminates sockets that take too long. */
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.drain();

@@ -43,7 +43,8 @@ export async function followUserChanges(
       },
       async take(changed) {
         for (const chatId of await changedUsers.take(changed)) peers.chatDeleted(chatId);
-        // A deleted user was a member of these chats only.
+        // Deleted users are skipped here, because deleting their chats above has already closed all of their
+        // connections.
         for (const { id, session } of changed) if (session !== null) sessions.changed(id, session);
       },
     },

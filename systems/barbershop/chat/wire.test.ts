@@ -11,7 +11,7 @@ import {
   webSocketCloseCodes,
 } from './wire.ts';
 
-// Clients and instances of the previous version rely on these.
+// Clients and instances of the previous version rely on these formats.
 it('frames, close codes and peer messages keep their format', () => {
   const message = { seq: 4, userId: 7, author: 'Anna D.', text: 'Hello', clientId: undefined, atMs: 0 };
   const at = '1970-01-01T00:00:00.000Z';

@@ -28,7 +28,10 @@ export function messageFrame({ author, text, seq, userId, atMs, clientId }: Mess
 /** A join or leave notice, which is not stored. */
 export const joinOrLeaveFrame = (message: string): Buffer => frame({ type: 'chat_message', message });
 
-/** The frames below are for live clients only: presence, typing and read marks. */
+/**
+ * The frames below (presence, typing and read receipts) are sent only to clients that have asked for live
+ * events.
+ */
 export const presenceFrame = (userIds: readonly number[]): Buffer =>
   frame({ type: 'presence', user_ids: userIds });
 
@@ -61,7 +64,7 @@ export const peerMessageKinds = {
   deleted: 3,
   /** A notification was dropped: check all chats. */
   missed: 4,
-  /** `text` is a frame for all live members except `user`, who caused it. */
+  /** `text` is a frame for all members who have asked for live events, except `user`, who caused it. */
   live: 5,
   /** `users` are the members connected to the sending instance. */
   present: 6,

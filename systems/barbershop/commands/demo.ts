@@ -1,7 +1,9 @@
 import type { SystemCommand } from 'holdfast/topology';
 import { demoSignInHint, demoSkippedMessage, loadDemoData } from '../demo/demo.ts';
 
-/** `holdfast barbershop demo`: loads the demo data into a deployment, where no `holdfast up` does so. */
+/**
+ * `holdfast barbershop demo`: loads the demo data into a deployment. Locally, `holdfast up` loads it instead.
+ */
 export const demoCommand: SystemCommand = {
   name: 'demo',
   summary: 'add demo users, chats and appointments, unless there are barbers already',

@@ -16,8 +16,8 @@ import {
 function whole(name: string, min: number, max?: number) {
   const error = `${name} must be a whole number from ${min} ${max === undefined ? 'on' : `to ${max}`}.`;
   const inRange = (value: number): boolean => value >= min && value <= (max ?? limits.seqMax);
-  // The pattern accepts an empty string, which the range check then refuses. Otherwise it would count as
-  // absent.
+  // The pattern accepts an empty string, which the range check then refuses. Otherwise an empty parameter
+  // would be treated as absent.
   const Digits = z.string().regex(/^\d{0,10}$/, error);
   return urlParameter(Digits.transform((text) => Number.parseInt(text, 10)).refine(inRange, error));
 }

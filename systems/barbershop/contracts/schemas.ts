@@ -17,7 +17,7 @@ export const urlParameter = <Text extends z.ZodType>(schema: Text) =>
 export const UrlIdSchema = urlParameter(z.string().transform(parseId));
 export const IdParameter = z.object({ id: UrlIdSchema });
 
-/** The query of a list, which continues after an id. */
+/** The query parameters of a paginated list, whose cursor is the last id of the previous page. */
 export const listQuerySchema = (noun: string) =>
   z.object({ after: UrlIdSchema.refine((id) => id > 0, `after must be the id of a ${noun}.`).default(0) });
 

@@ -2,7 +2,10 @@ import type { Logger } from 'holdfast/telemetry';
 import type { Action } from 'holdfast/transactions';
 import type { UserDeletion } from './wire.ts';
 
-/** Logs each phase as it starts, so that a deletion's trace id finds a line in every service. */
+/**
+ * Logs each phase as it starts, so that searching for a deletion's trace id finds a log line in every
+ * service.
+ */
 export function withPhaseLogging<Name extends string, Tables>(
   actions: Readonly<Record<Name, Action<UserDeletion, Tables>>>,
   log: Logger,

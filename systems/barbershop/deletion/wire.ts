@@ -3,7 +3,9 @@ import { z } from 'zod';
 /** What every participant in a deletion receives. */
 export const UserDeletion = z.object({
   userId: z.int(),
-  /** The requesting user and session. There is no such caller in lab mode. */
+  /**
+   * The requesting user and session. Absent in lab mode (`AUTH=lab`), in which callers are not authenticated.
+   */
   by: z.object({ id: z.int(), session: z.int() }).optional(),
   graceS: z.number().optional(),
 });

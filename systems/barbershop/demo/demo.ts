@@ -5,7 +5,10 @@ import { addDemoHistory } from './history.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';
 
-/** The password of all demo users. It is public, so a deployment gets them only on request. */
+/**
+ * The password of all demo users. It is public, so the demo users are created in a deployment only on
+ * request.
+ */
 const password = 'barbershop';
 
 const person = (username: string, name: string, user_type: DemoUser['user_type']): DemoUser => {
@@ -17,7 +20,7 @@ export const demoSignInHint = `anna, a customer, or rosa, a barber; the password
 export const demoSkippedMessage =
   'The barbershop has users of its own already, so no user is added to try it as.';
 
-/** Loads the demo data for `holdfast up`, and prints where to try it. */
+/** Loads the demo data for `holdfast up`, and prints the URL and sign-in details of the demo. */
 export async function demo(context: DemoContext): Promise<void> {
   const { addressOf, print } = context;
   const isLoaded = await loadDemoData(context);
@@ -89,8 +92,8 @@ function nextSaturday(): string {
 }
 
 /**
- * The first demo user's existence tells later runs that the demo was started, even if other users have signed
- * up since.
+ * Later runs use the existence of the first demo user to detect that loading of the demo data has begun, even
+ * if other users have signed up since.
  */
 async function firstUser(gateway: string, anna: DemoUser): Promise<DemoClient> {
   const known = await DemoClient.signIn(gateway, anna);

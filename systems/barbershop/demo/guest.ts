@@ -14,8 +14,8 @@ export interface DemoUser {
 export type SignInResponse = { readonly user_id: number; readonly token: string };
 
 /**
- * A client that uses the barbershop through its gateway, as the page does. It retries transient failures, and
- * does not repeat what was already done.
+ * A client that uses the barbershop through its gateway, as the web front end does. It retries transient
+ * failures, and skips operations that have already taken effect.
  */
 export class DemoClient {
   readonly id: number;

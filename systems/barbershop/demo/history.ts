@@ -10,8 +10,8 @@ const hourMs = 3_600_000;
 const dayMs = 86_400_000;
 
 /**
- * Gives the dashboard some weeks of invented chats and appointments. The services cannot backdate anything,
- * so these are imported into the warehouse, and exist only there.
+ * Generates some weeks of sample chats and appointments for the dashboard. The services cannot backdate
+ * anything, so this data is imported into the warehouse, and exists only there.
  */
 export async function addDemoHistory(
   barberIds: readonly number[],
@@ -34,7 +34,10 @@ export async function addDemoHistory(
   await retryTransient(() => post('import', history));
 }
 
-/** The same barber and day always give the same facts with the same ids, so a repeated import adds none. */
+/**
+ * The same barber and day always produce the same fact rows with the same ids, so a repeated import adds no
+ * rows.
+ */
 function addDay(
   { chats, messages, appointments }: RowBatch,
   barberId: number,

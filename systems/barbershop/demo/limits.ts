@@ -6,6 +6,6 @@ export const limits = {
   pauseLastMs: 8_000,
   /** Length of the message prefix that serves as its id, which is the longest id that chat accepts. */
   messageIdLength: 64,
-  /** How far back the dashboard's invented history goes. */
+  /** How far back the dashboard's generated sample data goes. */
   historyDays: 42,
 } as const;

@@ -16,7 +16,7 @@ export interface ReceivedFrame {
 export class RecordingChatClient {
   readonly heard: ReceivedFrame[] = [];
   readonly socket: WebSocket;
-  /** Resolves once it can send, whether or not it is authenticated. */
+  /** Resolves once the socket is open for sending, whether or not the client is authenticated. */
   readonly opened: Promise<void>;
   /** Resolves to the close code. */
   readonly closed: Promise<number>;

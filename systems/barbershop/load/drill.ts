@@ -7,7 +7,7 @@ import { ChatClients, type SentMessage } from './talk.ts';
 const chats = 3;
 const restMs = 60;
 const receiptMs = 1_500;
-/** A longer wait counts as an error. */
+/** A client that has to wait longer than this records an error. */
 const waitMaxMs = 10_000;
 /** The drill waits until all instances are ready, so a chat that needs longer has failed to recover. */
 const finishMaxMs = 20_000;
@@ -32,7 +32,8 @@ export async function startClients(context: DrillContext): Promise<Clients> {
       return new ChatClients({ url, guests: members, connectionsEach: 1, restMs, receiptMs, onSent });
     }),
   );
-  // Only with `--engines` are there database replicas and cache nodes to break.
+  // Database replicas and cache nodes, into which the drill can inject faults, exist only with `--engines`
+  // (PostgreSQL and Redis).
   const hasEngines = context.instancesOf('postgres').length > 0;
   const pairs = talks.map((talk) => talk.guests);
   const stopRatings = hasEngines ? startRatingLoad(guests, pairs, context.record) : undefined;

@@ -2,7 +2,7 @@
 export interface ChatViolations {
   /** Acknowledged messages that were not received exactly once and at their position. */
   readonly lostOrDoubled: readonly string[];
-  /** Members that did not receive the same messages as the first, in the same order. */
+  /** Members that did not receive the same messages, in the same order, as the first member. */
   readonly unequal: readonly string[];
 }
 

@@ -8,7 +8,7 @@ export interface LoadTestUser {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Base addresses of the two services. */
+/** The base URLs of the authen and chat services. */
 export interface ServiceUrls {
   readonly authen: string;
   readonly chat: string;
@@ -20,7 +20,7 @@ export const urlsBehindGateway = (gateway: string): ServiceUrls => ({
   chat: `${gateway}/chat`,
 });
 
-/** Temporary accounts and chats. */
+/** Creates temporary accounts and chats for a load test. */
 export class LoadTestUserFactory {
   readonly #authen: string;
   readonly #chat: string;
@@ -56,7 +56,7 @@ export class LoadTestUserFactory {
     return Number(listed.find((each) => each.id === id)?.rating);
   }
 
-  /** Lists a user's chats, which makes chat use its user cache. */
+  /** Lists a user's chats, which makes the chat service use its user cache. */
   async viewChats({ headers }: LoadTestUser): Promise<void> {
     await sendJsonRequest(this.#chat, 'GET', '/chats/overview', undefined, headers);
   }

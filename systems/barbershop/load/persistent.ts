@@ -43,7 +43,7 @@ export class RetryingChatSender {
     }
   }
 
-  /** Receives all messages up to this one, across reconnects. */
+  /** Receives all messages up to sequence number `seq`, across reconnects. */
   async hearsUpTo(seq: number): Promise<void> {
     while ((this.messages.at(-1)?.seq ?? 0) < seq) {
       const chatter = this.heard.at(-1) as RecordingChatClient;

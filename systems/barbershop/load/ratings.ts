@@ -19,7 +19,10 @@ export function startRatingLoad(
 
   const visit = async ([customer, employee]: readonly LoadTestUser[]): Promise<void> => {
     if (customer === undefined || employee === undefined) return;
-    /** The last acknowledged rating, and those whose outcome is unknown: they may take effect at any time. */
+    /**
+     * The last acknowledged rating, and the ratings whose outcome is unknown, which may take effect at any
+     * time.
+     */
     let acknowledged = 0;
     const unknown = new Set<number>();
 

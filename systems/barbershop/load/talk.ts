@@ -23,7 +23,7 @@ export interface ChatClientsOptions {
 export interface SentMessage {
   readonly by: string;
   readonly id: string;
-  /** When it was first sent, by `performance.now()`. */
+  /** When the message was first sent, by `performance.now()`. */
   readonly startMs: number;
   readonly isAcknowledged: boolean;
 }

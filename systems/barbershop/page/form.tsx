@@ -93,7 +93,10 @@ export function SubmitButton({ children }: { readonly children: string }) {
   );
 }
 
-/** A live region for an error message. It is there while empty, so that screen readers announce the text. */
+/**
+ * An ARIA live region for an error message. It is rendered even while empty, so that screen readers announce
+ * text that appears in it.
+ */
 export const ErrorMessage = ({ children }: { readonly children: ReactNode }) => (
   <p className="problem" role="alert">
     {children}

@@ -1,6 +1,6 @@
-/** Bounds and times of the page. */
+/** Limits and timeouts of the web front end. */
 export const limits = {
-  /** A token with less than this left is replaced before it is used. */
+  /** A token that expires within this time is refreshed before it is used. */
   tokenLeftMs: 5 * 60_000,
   /** How often the token's age is checked while no request is sent. */
   tokenCheckMs: 60_000,
@@ -17,7 +17,10 @@ export const limits = {
   historyCount: 50,
   /** Maximum characters in a message. It fits into a frame even if all of them are escaped. */
   messageLengthMax: 2_500,
-  /** A message that is not delivered or acknowledged by then is fetched or resent on a new connection. */
+  /**
+   * A message that is not delivered or acknowledged within this time is fetched or resent on a new
+   * connection.
+   */
   receiptMs: 8_000,
   /** Delay between connection attempts. */
   reconnectMs: 500,
@@ -28,9 +31,9 @@ export const limits = {
   /** How often a typing notification is sent, and how long it is shown. */
   typingEveryMs: 2_500,
   typingMs: 5_000,
-  /** A scroll position within this distance of the top or the bottom counts as being there. */
+  /** A scroll position within this distance of the top or the bottom is treated as being at that edge. */
   nearPx: 120,
-  /** The dashboard's first date range, and how often it is refreshed. */
+  /** The dashboard's initial date range, and how often the dashboard is refreshed. */
   dashboardDays: 28,
   dashboardRefreshMs: 10_000,
   /** Maximum barbers in a chart, which is the number of line styles. */

@@ -1,7 +1,7 @@
 import type { ComponentProps, MouseEvent } from 'react';
 import { hrefOf, navigate } from './address.ts';
 
-/** A link within the page. It does not reload the page, unless the user opens it in another tab. */
+/** A client-side navigation link. It does not reload the page, unless the user opens it in another tab. */
 export function Link({ to, ...others }: { readonly to: string } & Omit<ComponentProps<'a'>, 'href'>) {
   const follow = (event: MouseEvent): void => {
     if (event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;

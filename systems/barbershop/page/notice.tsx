@@ -3,7 +3,7 @@ import { BarberPoleSpinner } from './pole.tsx';
 import type { LoadState } from './use-loaded.ts';
 
 interface NoticeProps {
-  /** A loading state, which is shown only if it lasts. */
+  /** Marks the notice as a loading state, which is shown only after a short delay. */
   readonly waits?: boolean;
   readonly children: ReactNode;
 }
@@ -36,7 +36,7 @@ export function LoadFailure({
   );
 }
 
-/** Stands in for something that is not loaded yet. */
+/** A placeholder for content that is not loaded yet. */
 export function LoadingPlaceholder({
   what,
   loaded,

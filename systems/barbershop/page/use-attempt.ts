@@ -1,7 +1,10 @@
 import { useState } from 'react';
 import { userMessageOf } from './session/problems.ts';
 
-/** Returns why the last attempt failed, and a function that makes one unless another is in flight. */
+/**
+ * Returns the error message of the last attempt, and a function that starts a new attempt unless one is in
+ * flight.
+ */
 export function useAsyncAction(): [string, (work: () => Promise<unknown>) => Promise<void>] {
   const [problem, setProblem] = useState('');
   const [isBusy, setBusy] = useState(false);

@@ -16,7 +16,7 @@ export function useAsyncValue<Value>(load: () => Promise<Value>, refreshMs?: num
     value: undefined,
     hasFailed: false,
   });
-  // A slow response to an earlier `load` must not replace that of the current one.
+  // A slow response to an earlier `load` must not replace the result of the current `load`.
   const current = useRef(load);
   const reload = useCallback(() => {
     current.current = load;

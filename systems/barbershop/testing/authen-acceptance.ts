@@ -13,7 +13,10 @@ const unknown = errorBody('User not found.');
 const tooLong = (length: number) => [`Ensure this field has no more than ${length} characters.`];
 const rate = (user: unknown, rating: unknown) => `/users/patch/rating?user_id=${user}&new_rating=${rating}`;
 
-/** Tests authen through the gateway, with tokens or, in lab mode, with X-User. */
+/**
+ * Tests authen through the gateway, with tokens or, in lab mode (`AUTH=lab`), with the unverified X-User
+ * header.
+ */
 export function authenGatewayAcceptance(stage: () => BarbershopFixture): void {
   it('signs users up and in, with validation errors', () => signsPeopleUp(stage()));
   it('serves every authen route to a signed-in user', () => answersUsers(stage()));
@@ -85,7 +88,7 @@ async function answersUsers(stage: BarbershopFixture): Promise<void> {
     ['POST', '/authen/refresh', 200, { user_id: anna.id, token: expect.any(String) }],
     ['DELETE', '/users/delete/999999', 404, unknown],
   ]);
-  // In lab mode any user may delete any other.
+  // In lab mode (`AUTH=lab`, no authentication) any user may delete any other user.
   if (!isLab) {
     await expectResponses(stage, '/authen', anna.headers, [
       ['DELETE', `/users/delete/${emil.id}`, ...expectedForbiddenResponse],

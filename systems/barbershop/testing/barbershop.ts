@@ -38,7 +38,7 @@ export class BarbershopUnderTest {
     this.#up = new ServiceProcess(cli, { args: ['up', '--no-demo', '--config', this.#config] });
   }
 
-  /** The combined log of all its processes. */
+  /** The combined log of all the barbershop's processes. */
   get log(): string {
     return this.#up.lines.join('\n');
   }
@@ -76,7 +76,7 @@ export class BarbershopUnderTest {
     return path.join(this.#folder, '.holdfast');
   }
 
-  /** Returns the cluster key that its services share. */
+  /** Returns the cluster key that the barbershop's services share. */
   async clusterKey(): Promise<string> {
     return (await readFile(path.join(this.#folder, '.holdfast/cluster.key'), 'utf8')).trim();
   }

@@ -4,7 +4,10 @@ import { allDayHours, bookingDate, bookingRequestShortcuts, bookingTimeAt } from
 import { type BarbershopFixture, signIn, testPassword } from './stage.ts';
 import { atomicVisibilityAcceptance } from './visibility-acceptance.ts';
 
-/** Appointments and account deletion through the gateway. Barbers must have 4 s to confirm. */
+/**
+ * Tests appointments and account deletion through the gateway. The barbershop must be started with a
+ * confirmation timeout of 4 s (`BOOKING_CONFIRM_S=4`).
+ */
 export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
   const shop = bookingRequestShortcuts(stage);
   const timeout = 60_000;

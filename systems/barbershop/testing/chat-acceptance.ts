@@ -47,7 +47,10 @@ export async function refusedSocketFrames(url: string, headers = {}): Promise<un
 const invalid = 'error: Invalid auth. credentials.';
 const unauthorized = 'error: This is an unauthorized access attempt.';
 
-/** Tests chat through the gateway, with tokens or, in lab mode, with X-User. */
+/**
+ * Tests chat through the gateway, with tokens or, in lab mode (`AUTH=lab`), with the unverified X-User
+ * header.
+ */
 export function chatGatewayAcceptance(stage: () => BarbershopFixture): void {
   it("serves every chat route to the chat's members", () => answersMembers(stage()));
   it('keeps non-members out of a chat', () => keepsOthersOut(stage()));
@@ -132,7 +135,7 @@ async function keepsOthersOut(stage: BarbershopFixture): Promise<void> {
   await expectResponses(stage, '/chat', anna.headers, [
     ['GET', `/chats/connect?id=${id}`, 200, [{ connect_url: url }]],
   ]);
-  // In lab mode every client is an admin.
+  // In lab mode (`AUTH=lab`, no authentication) every client is an admin.
   if (isLab) await expectResponses(stage, '/chat', {}, [['DELETE', `/chats/delete/${id}`, 204, undefined]]);
 }
 

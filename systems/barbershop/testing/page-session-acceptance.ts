@@ -5,7 +5,10 @@ import { sendJsonRequest } from '../demo/request.ts';
 import { customer, password } from './page-users.ts';
 import { BrowserUser } from './visitor.ts';
 
-/** Tests how the page begins and ends a session. It uses the caller's barbershop, which is slow to start. */
+/**
+ * Tests how the web front end begins and ends a session. It reuses the caller's running barbershop, because
+ * starting one is slow.
+ */
 export function pageSessionAcceptance(running: () => { gateway: string; browser: Browser }): void {
   it.each([-3, 3])('sign-in works with a clock that is off by %i hours', async (hours) => {
     const { gateway, browser } = running();

@@ -20,7 +20,10 @@ export class RollingUpgradeFixture {
   readonly #ports = new Map<string, number[]>();
   readonly #running = new Map<string, ServiceProcess>();
 
-  /** Starts the release: the installed checkout in `RELEASED_CHECKOUT`, or else one made from git. */
+  /**
+   * Starts the previous release, from the installed checkout in `RELEASED_CHECKOUT`, or else from a new git
+   * checkout.
+   */
   async start(): Promise<void> {
     for (const [name, count] of Object.entries({ ...counts, registry: 1, gateway: 1, collector: 1 }))
       this.#ports.set(name, await Promise.all(Array.from({ length: count }, () => freePort())));
@@ -30,7 +33,10 @@ export class RollingUpgradeFixture {
     for (const [instance, next] of processes) await this.#replace(instance, next);
   }
 
-  /** Stops the instance if it runs, and resolves when this version's is ready. */
+  /**
+   * Stops the instance if it is running, and resolves when its replacement, which runs the current version,
+   * is ready.
+   */
   upgrade(instance: string): Promise<void> {
     return this.#replace(instance, must(this.#processesOf(currentCheckout).get(instance), instance));
   }
@@ -43,7 +49,7 @@ export class RollingUpgradeFixture {
     return this.#process('gateway').ask(method, target, body, headers);
   }
 
-  /** A request to an instance itself, with the cluster key. */
+  /** Sends a request with the cluster key directly to an instance, bypassing the gateway. */
   askInternal(instance: string, method: string, target: string): Promise<ServiceResponse> {
     return this.#process(instance).ask(method, target, undefined, { [keyHeader]: this.#key });
   }
@@ -68,7 +74,9 @@ export class RollingUpgradeFixture {
     await expect.poll(listed, poll).toContain(`"${instance}"`);
   }
 
-  /** Each version's own code decides on the variables, as its `holdfast up` would. */
+  /**
+   * Each version's own code computes the environment variables of its processes, as its `holdfast up` would.
+   */
   #processesOf(root: string): Map<string, ServiceProcess> {
     const load = createRequire(path.resolve(root, 'package.json'));
     const { resolveTopology, fillPlaceholders, environmentOf } = {
@@ -76,7 +84,8 @@ export class RollingUpgradeFixture {
       ...load('holdfast/topology'),
     };
     const system = load('./systems/barbershop/system.ts').default;
-    // Hashing a password on a busy machine can exceed the default timeout, which says nothing of upgrades.
+    // Hashing a password on a busy machine can exceed the default timeout, which would fail the test for a
+    // reason unrelated to the upgrade.
     const defaults = { ...system.gateway.defaults, timeoutMs: 30_000 };
     const server = (name: string) => ({ port: this.#ports.get(name)?.[0] });
     const { processes, gateway } = resolveTopology({

@@ -30,7 +30,10 @@ export async function expectResponses(
   }
 }
 
-/** Returns the headers of anonymous callers: none and, outside lab mode, a forged identity. */
+/**
+ * Returns the header sets of anonymous callers: no headers and, unless X-User is trusted (lab mode), a forged
+ * identity.
+ */
 export function anonymousHeaders({ anna, isLab }: BarbershopFixture): readonly UserHeaders[] {
   return isLab ? [{}] : [{}, { 'x-user': String(anna.id), 'x-holdfast-identity': anna.token }];
 }

@@ -43,8 +43,8 @@ async function asksInTurn({ shop }: BarbershopFixture): Promise<void> {
         said.push((await shop.ask('GET', `/${service}/utilities/status`)).text);
       return said.every((text, at) => at === 0 || text !== said[at - 1]);
     };
-    // Waits for round-robin, because the instance that registered later gets fewer requests during slow
-    // start.
+    // Waits until requests alternate between the instances, because the instance that registered later gets
+    // fewer requests during slow start.
     await expect.poll(isInTurn).toBe(true);
   }
 }

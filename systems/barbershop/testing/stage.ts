@@ -13,7 +13,9 @@ export type UserHeaders = Readonly<Record<string, string>>;
 export interface TestUser {
   readonly id: number;
   readonly token: string;
-  /** The headers that identify the user: a token or, in lab mode, X-User. */
+  /**
+   * The headers that identify the user: a token or, in lab mode (`AUTH=lab`), the unverified X-User header.
+   */
   readonly headers: UserHeaders;
 }
 
@@ -23,7 +25,10 @@ export interface BarbershopFixture {
   readonly anna: TestUser;
   readonly ben: TestUser;
   readonly carl: TestUser;
-  /** In lab mode, anonymous callers get a different status and every user has admin rights. */
+  /**
+   * Whether the barbershop runs in lab mode (`AUTH=lab`), in which anonymous callers get a different status
+   * and every user has admin rights.
+   */
   readonly isLab: boolean;
 }
 

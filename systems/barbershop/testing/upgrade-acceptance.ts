@@ -25,7 +25,9 @@ async function rowsIn(place: DatabasePlace, names: readonly string[]): Promise<o
   return Promise.all(names.map(read)).finally(() => database.destroy());
 }
 
-/** Checks that the services open the data of schema version 3 whole, and continue from it. */
+/**
+ * Checks that the services open a database of schema version 3 without losing data, and keep working with it.
+ */
 export function upgradeAcceptance(engine: string, restore: (service: string) => Promise<TestPlace>): void {
   it(`data that an earlier release wrote on ${engine} opens whole`, async () => {
     const places = { authen: await restore('authen'), chat: await restore('chat') };

@@ -2,7 +2,8 @@ import { HoldfastError } from 'holdfast';
 import type { Discovery, DiscoveryView, Instance } from 'holdfast/calls';
 
 /**
- * The capabilities that authen and chat register, now that they respect prepared locks and publish events.
+ * The capabilities that the authen and chat services advertise in the registry since the release in which
+ * they began to respect the locks of prepared transactions and to publish events.
  */
 export const upgradeCapabilities = { capabilities: 'locks,events' };
 

@@ -4,7 +4,7 @@ import { describeError, HoldfastError, jsonOrUndefined } from 'holdfast/std';
 import { ServiceA } from '../gen/service_a_pb.js';
 import type { CallProtocol } from './via.ts';
 
-/** A call of A takes no longer than this, whatever deadline the request has. */
+/** The maximum duration of a call to service A, regardless of the incoming request's deadline. */
 export const callTimeoutMs = 1_000;
 
 /** Returns a function that calls A over HTTP or gRPC, with the same results and errors for both. */

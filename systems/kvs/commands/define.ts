@@ -7,7 +7,7 @@ export interface CommandArguments {
   readonly words: readonly string[];
   /** The replica to use, by number (from 1) or address. If undefined, any replica will do. */
   readonly replica?: string;
-  /** Whether to ignore the token of the previous commands. */
+  /** Whether to ignore the causal token that previous commands saved. */
   readonly fresh?: boolean;
   readonly copies?: string;
 }

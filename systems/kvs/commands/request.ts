@@ -34,7 +34,7 @@ export async function sendToReplica(
   const failures: string[] = [];
   for (const address of addresses) {
     try {
-      // A replica that hangs is skipped early if there are others to try.
+      // If there are other replicas to try, probe this one first, so that a hung replica is skipped early.
       if (replica === undefined) await sendToOne(address, { method: 'GET', path: '/ready' }, readyMs);
       return await sendToOne(address, replicaRequest, timeoutMs);
     } catch (error) {

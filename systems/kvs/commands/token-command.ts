@@ -1,7 +1,10 @@
 import { defineCommand } from './define.ts';
 import { forgetToken, readToken } from './token-file.ts';
 
-/** `holdfast kvs token`: for `curl -H "causal-metadata: $(npx holdfast kvs token)"`. */
+/**
+ * `holdfast kvs token`: prints the saved causal token, for use in `curl -H "causal-metadata: $(npx holdfast
+ * kvs token)"`.
+ */
 export const causalTokenCommand = defineCommand({
   name: 'token',
   summary: 'show the causal metadata that the next command sends; --fresh forgets it',

@@ -62,7 +62,8 @@ it('all sessions share one wait for a dead replica, and cleanup reports it', asy
   expect(lost?.notJudged).toMatch(/^Not every replica has caught up yet/);
   await expect(clients.clean()).rejects.toThrow(`${away} does not delete away-`);
   expect(await keysLeft('away-')).toBe(0);
-  // Waiting session by session would take a minute.
+  // This timeout checks that the sessions are awaited concurrently: waiting for them one by one would take a
+  // minute.
 }, 45_000);
 
 it.each([

@@ -8,7 +8,7 @@ import { ClientSession, type SessionOptions } from './session.ts';
 
 export interface KvsLoadClientsOptions extends Omit<SessionOptions, 'name' | 'history' | 'contested'> {
   readonly sessions: number;
-  /** The prefix of all their keys and values. They do not touch other keys. */
+  /** The prefix of all keys and values that the clients write. They do not touch other keys. */
   readonly prefix?: string | undefined;
   /** The time that replicas get to converge. The default is `limits.settleMaxMs`. */
   readonly settleMaxMs?: number | undefined;
@@ -92,7 +92,7 @@ export class KvsLoadClients {
     return performance.now() + this.#settleMaxMs;
   }
 
-  /** All replicas are queried concurrently, so the timeouts of absent ones do not add up. */
+  /** All replicas are queried concurrently, so the timeouts of unreachable replicas do not add up. */
   async #behind(lastMs: number): Promise<readonly string[]> {
     const pairs = this.#addresses.flatMap((address) =>
       this.sessions.map((session) => ({ address, session })),

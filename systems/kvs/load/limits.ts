@@ -14,10 +14,16 @@ export const limits = {
   /** Maximum number of lost writes that are listed. */
   shownMax: 5,
 
-  /** Sessions during a drill, which shares its machine with the store. */
+  /**
+   * The number of client sessions during a drill. It is low because the drill shares its machine with the
+   * store.
+   */
   drillSessions: 6,
   drillRestMs: 40,
   drillRequestMs: 1_000,
-  /** A drill waits until all replicas are ready, so one that needs longer has failed to recover. */
+  /**
+   * A drill waits until all replicas are ready, so a replica that needs longer than this to converge has
+   * failed to recover.
+   */
   drillSettleMaxMs: 20_000,
 } as const;

@@ -31,7 +31,10 @@ export class ClientSession {
   metadata: unknown = null;
   /** The number of responses with status 2xx or 404. */
   answered = 0;
-  /** The write-once keys that were attempted and may exist, and those that were acknowledged and must. */
+  /**
+   * The write-once keys whose write was attempted, which may exist, and those whose write was acknowledged,
+   * which must exist.
+   */
   readonly attempted: string[] = [];
   readonly acknowledged: string[] = [];
   readonly #options: SessionOptions;

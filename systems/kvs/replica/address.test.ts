@@ -37,7 +37,7 @@ it.each([
   'a,b:80',
   'x\u202e:80',
   'ü:80',
-  // These fold to k and s under Unicode case rules, which must not apply here.
+  // These characters case-fold to k and s under Unicode rules, which must not apply here.
   '\u212a:80',
   '\u017f:80',
   'x:\u0661',

@@ -19,5 +19,5 @@ export function parseAddress(text: string): Address | undefined {
   return isWrong ? undefined : address;
 }
 
-/** The name by which a proxy calls the main instance. */
+/** The service name by which an instance in proxy mode calls the upstream instance that it forwards to. */
 export const mainInstanceName = 'kvs-main';

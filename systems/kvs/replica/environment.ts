@@ -45,7 +45,10 @@ export type InstanceMode =
 
 export interface KvsEnvironment {
   readonly mode: InstanceMode;
-  /** The defaults for `PORT` and `HOST`, from the address at which peers reach it, or else loopback. */
+  /**
+   * The defaults for `PORT` and `HOST`, taken from the address at which peers reach this instance, or else
+   * loopback.
+   */
   readonly port: number;
   readonly listenOn: string | undefined;
   /** The data folder. If undefined, nothing is persisted. */
@@ -99,7 +102,10 @@ function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): InstanceMo
   return { kind: 'replica', address: own, members, isAdded };
 }
 
-/** Names of the local machine. A listener on one of them is reachable through the others. */
+/**
+ * Host names of the local machine. A server that listens on one of these names is also reachable through the
+ * other names.
+ */
 const loopback = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];
 
 /** Whether requests sent to `to` would reach a server that listens on this host and port. */

@@ -5,10 +5,10 @@ export const limits = {
   /** The default and maximum number of keys in a page of a listing. */
   pageKeys: 100,
   pageKeysMax: 1_000,
-  /** Retry-After for missing dependencies, and for a full disk. */
+  /** The Retry-After values for missing causal dependencies, and for a full disk. */
   retryAfterS: 1,
   fullRetryAfterS: 5,
-  /** How long a proxy waits for the main instance. */
+  /** How long an instance in proxy mode waits for the upstream instance. */
   forwardTimeoutMs: 3_000,
   /** The allowed ranges of `CAUSAL_WAIT_MS` and `ANTI_ENTROPY_MS`. */
   causalWaitMsMax: 60_000,

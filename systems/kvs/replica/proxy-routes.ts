@@ -9,7 +9,10 @@ import { sendJson } from './responses.ts';
 // client.
 const { METHODS } = process.getBuiltinModule('node:http');
 
-/** Forwards requests of every method to the main instance. Health and fault routes stay local. */
+/**
+ * Forwards requests of every method to the upstream instance. Health and fault injection routes are served
+ * locally.
+ */
 export function addProxyRoutes(app: FastifyInstance, calls: Calls): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => done(null, bytes));

@@ -3,7 +3,10 @@ import { HoldfastError } from 'holdfast/std';
 import { bodyFieldOf, type KvsRequestBody } from './body.ts';
 import { limits } from './limits.ts';
 
-/** Parses the key, metadata and copies of a request. Invalid input throws `invalid_argument`. */
+/**
+ * Parses the key, the causal metadata and the required number of copies from a request. Invalid input throws
+ * `invalid_argument`.
+ */
 
 /** Validates a key that is already percent-decoded. */
 export function checkKey(key: string): string {
@@ -31,7 +34,7 @@ export function causalMetadataOf(body: KvsRequestBody | undefined, headers: Inco
   return typeof given === 'string' ? given : notOurs;
 }
 
-/** Returns the number of disks that must have a write before it is confirmed. */
+/** Returns the number of replicas that must have a write on disk before it is acknowledged. */
 export function requiredWriteAcksOf(
   body: KvsRequestBody | undefined,
   headers: IncomingHttpHeaders,

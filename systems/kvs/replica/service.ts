@@ -12,7 +12,7 @@ import { addMembershipRoutes } from './view-routes.ts';
 
 export interface KvsOptions {
   readonly environment: KvsEnvironment;
-  /** Ends the process at once: nothing more may be acknowledged. */
+  /** Ends the process at once, because no further write may be acknowledged. */
   readonly end: () => void;
 }
 
@@ -23,7 +23,7 @@ export function kvsService({ environment, end }: KvsOptions): ServiceDefinition 
   if (mode.kind === 'proxy') {
     return defineService({
       ...definition,
-      // There is only one main instance, so ejecting it gains nothing.
+      // There is only one upstream instance, so ejecting it from load balancing gains nothing.
       upstreams: { [mainInstanceName]: { eject: false } },
       addresses: () => ({ [mainInstanceName]: `http://${mode.to}` }),
       async http(app, { calls, log }) {

@@ -10,7 +10,10 @@ export interface VersionResponse {
   readonly version: KeyVersion | null;
 }
 
-/** Adds a diagnostic route: the value that this replica holds for a key and its write, ignoring metadata. */
+/**
+ * Adds a diagnostic route that returns the value that this replica holds for a key, and the write that set
+ * it. The route ignores causal metadata.
+ */
 export function addVersionRoute(
   app: FastifyInstance,
   store: CausalStore,

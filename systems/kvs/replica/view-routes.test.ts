@@ -4,7 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
 import { kvsService } from './service.ts';
 
-/** Members of the view that neither VIEW nor PUT /view would accept. */
+/** Tests cluster members whose addresses neither the VIEW variable nor PUT /view would accept. */
 
 const odd = ['größe:9', 'x?y#z:1', '127.0.0.1:00080'];
 const address = '127.0.0.1:8090';

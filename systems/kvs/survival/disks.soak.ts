@@ -101,13 +101,13 @@ it('peers reject a replica whose clock is eleven years ahead until its disk is w
     expect((await getKeyValue(replica, 'absurd', responseCausalMetadataOf(absurd))).status).toBe(503);
     expect((await getKeyValue(replica, 'absurd')).status).toBe(404);
   }
-  // It keeps receiving the other replicas' writes.
+  // The third replica keeps receiving the other replicas' writes.
   await until(
     async () => (await getKeyValue(third, 'k29')).status === 200,
     'it has what the others wrote',
     limits.waitMs,
   );
-  // Correcting the clock is not enough, because its existing writes keep their stamps.
+  // Correcting the clock is not enough, because the replica's existing writes keep their wrong timestamps.
   await third.kill();
   await cluster.wipe(third);
   await third.start();
@@ -138,7 +138,8 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   await expected.check();
   await cluster.isolate(third);
   for (const replica of [first, second]) await replica.line(new RegExp(`cut off peer=${third.address}`));
-  // Only the third replica acknowledges these, before and after the deletes that its peers collect.
+  // Only the third replica acknowledges these writes, which it makes before and after its peers
+  // garbage-collect the tombstones of their deletes.
   expect((await putKeyValue(third, 'early', 'of the third')).status).toBe(201);
   await first.ask('DELETE', '/view', { 'socket-address': third.address });
   await until(

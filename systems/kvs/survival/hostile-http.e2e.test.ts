@@ -19,7 +19,9 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** The causal wait takes 50 ms, and a busy machine adds to that. */
+/**
+ * A request waits 50 ms for its causal dependencies before it is refused, and a busy machine adds to that.
+ */
 const refusedMs = 5_000;
 
 /** Checks that writes still replicate and that no replica has logged a crash. */

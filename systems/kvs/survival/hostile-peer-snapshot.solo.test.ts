@@ -41,7 +41,7 @@ import {
  */
 
 const mib = 1024 * 1024;
-/** The highest sequence that a replica accepts. */
+/** The highest sequence number that a replica accepts. */
 const sequenceMax = 2 ** 48;
 
 let cluster: KvsTestCluster;
@@ -80,7 +80,7 @@ function write(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): Buffer 
   return encodeRecord(recordKinds.put, headOf(rogue, changes), encodeText('rogue'), encodeText('"rogue"'));
 }
 
-/** Returns a replica's incarnation and last sequence, read from one of its tokens. */
+/** Returns a replica's incarnation and last sequence number, read from one of its causal tokens. */
 async function lastOf(replica: KvsInstanceProcess): Promise<readonly [origin: string, sequence: number]> {
   const { body } = await putKeyValue(replica, 'own', 1);
   const token = Buffer.from(body['causal-metadata'] as string, 'base64url');
@@ -88,7 +88,10 @@ async function lastOf(replica: KvsInstanceProcess): Promise<readonly [origin: st
   return [token.subarray(4, 12).toString('hex'), sequence];
 }
 
-/** These are built before the link opens, because building them takes longer than a peer may be silent. */
+/**
+ * These messages are built before the link opens, because building them takes longer than the link's idle
+ * timeout.
+ */
 const manyOrigins = encodeFinalSnapshotChunk(
   concatBytes(varint(0), snapshotHeader({ applied: origins(200_000) })),
 );
@@ -215,7 +218,7 @@ describe('an invalid snapshot from a member', () => {
     const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
     const prng = new Prng(seed);
     const lies = asMember(async (rogue) => {
-      // Each stream that stays open blocks for ten seconds.
+      // The rounds are few, because each snapshot stream that stays open blocks the test for ten seconds.
       for (let round = 0; round < 6; round++) {
         const { ups } = rogue;
         const changed = encodeRecord(

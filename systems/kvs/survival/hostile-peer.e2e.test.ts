@@ -93,8 +93,8 @@ describe('a peer that was not admitted', () => {
       const kept = await putKeyValue(target, key, 1);
       await asRogue(async (rogue) => {
         attack(rogue);
-        // Link messages are ordered, so a response to this greeting proves that the earlier ones were
-        // handled.
+        // Link messages are ordered, so a response to this handshake message proves that the earlier messages
+        // were handled.
         rogue.greet();
         await until(async () => rogue.heard.has(messageKinds.verdict) || rogue.downs > 0, 'it was heard');
       });

@@ -29,7 +29,7 @@ it('replicas stay healthy through 100 rounds of mutated peer messages', async ()
   }
 });
 
-/** Keeping even a large part of the 60 greetings would exceed this heap. */
+/** Retaining even a large part of the 60 handshake messages would exceed this heap limit. */
 const heapMib = 160;
 
 it('large greetings from 60 unknown peers are not retained in memory', async () => {

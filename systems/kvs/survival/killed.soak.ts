@@ -40,7 +40,8 @@ it('no acknowledged write is lost when one replica is killed every second under 
     await pass(1_000);
     const replica = cluster.at((round * 2 + (round >> 2)) % 3);
     await replica.kill();
-    // Do not wait for every session: one that saw a write only this replica had must wait for it.
+    // Do not wait for every session, because a session that saw a write that only the killed replica had must
+    // wait until that replica is back.
     await load.more(20);
     await replica.start();
     await load.everySessionAnswered();

@@ -11,7 +11,7 @@ let cluster: KvsTestCluster;
 
 afterEach(() => cluster?.stop());
 
-/** Total across all replicas. A benchmark uses 64. */
+/** The total number of connections across all replicas. The benchmark uses only 64. */
 const connections = 2_000;
 const overloadMs = 10_000;
 const grownMibMax = 200;

@@ -24,13 +24,16 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** Deadlines that the contract allows. */
+/**
+ * The specified deadlines for a partitioned replica to leave the membership view and to return, and the
+ * minimum delay before replication resumes.
+ */
 const goneMs = 6_000;
 const backMs = 10_000;
 const quietMs = 2_500;
 /** Slack for late timers on a loaded machine. */
 const slackMs = 500;
-/** A response that waited for a peer takes longer than this. On an idle machine one takes a few ms. */
+/** A response that waited for a peer takes longer than this. On an idle machine a response takes a few ms. */
 const answerMs = 500;
 
 it('an unplugged replica keeps serving, leaves the views and converges when reconnected', async () => {

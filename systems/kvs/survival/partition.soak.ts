@@ -28,7 +28,10 @@ it('one-way packet loss is handled as a partition', async () => {
   await until(async () => sees(second, cluster.replicas), 'the view is whole', backMs);
 }, 60_000);
 
-/** Outage durations: below the partition threshold, around it, and above the failure timeout. */
+/**
+ * Outage durations: below the time after which replicas detect a partition, around that time, and above the
+ * failure timeout.
+ */
 const outMs = [300, 600, 750, 900, 2_000, 4_000, 7_000];
 
 it('no write is lost when links flap for various durations', async () => {

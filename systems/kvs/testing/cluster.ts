@@ -4,7 +4,7 @@ import path from 'node:path';
 import { freePort, type ServiceResponse, until } from 'holdfast/service/testing';
 import { type Environment, KvsInstanceProcess } from './instance.ts';
 
-/** Metadata that a client carries from response to request. */
+/** The causal metadata that a client copies from each response into its next request. */
 export type CausalMetadata = unknown;
 
 /** Replica processes, each with its own data folder, and the faults that tests inject into them. */
@@ -73,14 +73,15 @@ export class KvsTestCluster {
     ]);
   }
 
-  /** Cuts one off from all others. */
+  /** Partitions one replica from all other replicas. */
   async isolate(replica: KvsInstanceProcess): Promise<void> {
     const others = this.replicas.filter((each) => each !== replica);
     await Promise.all(others.map((other) => this.cut(replica, other)));
   }
 
   /**
-   * Isolates a replica and waits until both sides detect the partition, so that the healing delay applies.
+   * Isolates a replica and waits until both sides detect the partition, so that replication resumes only
+   * after a delay once the partition heals.
    */
   async isolateForLong(replica: KvsInstanceProcess): Promise<void> {
     const others = this.replicas.filter((each) => each !== replica);
@@ -96,7 +97,10 @@ export class KvsTestCluster {
     await Promise.all(this.replicas.map((replica) => replica.heal()));
   }
 
-  /** Waits until every replica has every other in its view, and resolves to the milliseconds that took. */
+  /**
+   * Waits until every replica has every other replica in its membership view, and resolves to the
+   * milliseconds that took.
+   */
   whole(withinMs?: number): Promise<number> {
     const isWhole = async (): Promise<boolean> => {
       const views = await Promise.all(this.replicas.map(fetchClusterView));

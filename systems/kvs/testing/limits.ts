@@ -1,4 +1,4 @@
-/** Timeouts of the tests. Only a failure takes this long. */
+/** Timeouts of the tests. Only a failing test takes this long. */
 export const limits = {
   /** Timeouts for starting a process and for a whole test, with slack for a busy machine. */
   startMs: 60_000,

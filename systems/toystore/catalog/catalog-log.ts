@@ -4,7 +4,7 @@ import type { Logger } from 'holdfast/telemetry';
 
 /** Logs the events of the journal and the cache subscribers. */
 export function logCatalogEvents(log: Logger): (event: JournalEvent | SourceEvent) => void {
-  /** A refused cache keeps retrying, so repeated refusals are logged once. */
+  /** A cache whose subscription is refused keeps retrying, so repeated refusals are logged once. */
   let refused = '';
   return (event) => {
     switch (event.type) {

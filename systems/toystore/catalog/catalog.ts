@@ -25,7 +25,7 @@ export interface CatalogDependencies {
   readonly publish: (names: readonly string[], done: () => void) => void;
 }
 
-/** A caller that is notified once this many entries are visible. */
+/** A caller that is notified once `after` ledger entries are visible to readers. */
 interface Waiting {
   readonly after: number;
   readonly sinceMs: number;
@@ -62,12 +62,12 @@ export class Catalog {
     this.#restocking = this.#restockLater();
   }
 
-  /** Takes stock for a request, once. */
+  /** Reserves stock for a request. A repeated request reserves no more. */
   take(order: Order, done: (result: StockReservationResult) => void): void {
     this.#settle(this.#parts.ledger.take(order), done);
   }
 
-  /** Releases a request's stock, and prevents it from taking any later. */
+  /** Releases the stock that a request reserved, and prevents the request from reserving stock later. */
   release(id: RequestId, done: (result: StockReservationResult) => void): void {
     this.#settle(this.#parts.ledger.release(id), done);
   }
@@ -114,7 +114,7 @@ export class Catalog {
     return true;
   }
 
-  /** Publishes all entries of one disk write together, at the end of this turn. */
+  /** Publishes all entries of one disk write together, at the end of this event-loop turn. */
   #publishSoon(): void {
     if (this.#isClosed) return;
     this.#publishTimer ??= this.#parts.host.clock.setTimer(0, () => {

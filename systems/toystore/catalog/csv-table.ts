@@ -2,10 +2,10 @@ import { CsvError, type Info, parse } from 'csv-parse/sync';
 import { limits } from './limits.ts';
 
 export interface CsvRow<Column extends string> {
-  /** Where the row ends in the file, from 1. */
+  /** The line of the file on which the row ends, counted from 1. */
   readonly line: number;
   readonly cells: Readonly<Record<Column, string>>;
-  /** Whether it has a value beyond the last column, as an unquoted delimiter causes. */
+  /** Whether the row has a value beyond the last column, which an unquoted delimiter can cause. */
   readonly isTooLong: boolean;
 }
 

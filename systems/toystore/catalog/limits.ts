@@ -1,8 +1,8 @@
-/** Bounds and defaults of the catalog. */
+/** Limits and defaults of the catalog. */
 export const limits = {
   /** The default port. */
   port: 8101,
-  /** At this interval, a toy with this many or fewer left is restocked to `fullStock`. */
+  /** Every `restockMs`, each toy with `fewLeft` or fewer units in stock is restocked to `fullStock`. */
   fewLeft: 10,
   fullStock: 100,
   restockMs: 10_000,
@@ -12,19 +12,19 @@ export const limits = {
   /** Maximum length of a text request id. */
   requestIdCharactersMax: 100,
   /**
-   * Verdicts kept for numbered requests, and as many for text ids. This is far more than the order service
-   * can have in flight before it settles them. A request whose verdict was evicted takes stock again if it is
-   * retried.
+   * The maximum number of reservation outcomes kept for numeric request ids, and separately for text ids.
+   * This is far more than the order service can have in flight before it reports them as finished. A request
+   * whose outcome was evicted reserves stock again if it is retried.
    */
   verdictsMax: 200_000,
 
   /** Maximum number of products in the product file. */
   productsMax: 10_000,
   nameCharactersMax: 200,
-  /** Maximum number of lines above the header. */
+  /** The maximum number of lines above the header row of the product CSV file. */
   titleLinesMax: 20,
 
-  /** A request whose entry is not durable by then times out. It may still take effect. */
+  /** A request whose ledger entry is not durable within this time times out. It may still take effect. */
   diskWaitMs: 2_000,
   /** Retry-After when a disk write fails. */
   retryAfterS: 1,

@@ -55,7 +55,7 @@ function productsOf(all: readonly Row[]): Product[] {
   });
 }
 
-/** Whether the last row is a spreadsheet's sum of the others. */
+/** Whether the last row is a spreadsheet's total of the other rows. */
 function endsWithTotal(rows: readonly Row[], mark: DecimalMark | undefined): boolean {
   if (rows.length < 2 || !/^(grand )?(totals?|sum):?$/i.test(rows.at(-1)?.cells.name ?? '')) return false;
   const quantities = rows.map(({ cells }) => parseLocaleNumberCandidates(cells.quantity, mark)[0] ?? 0);

@@ -20,8 +20,8 @@ import { readProducts } from './products-file.ts';
 import { addLedgerRoutes, addProductRoutes } from './routes.ts';
 
 /**
- * The catalog service: the toys, their stock, and the requests that took some. `exit` must end the process at
- * once, because nothing more may be acknowledged.
+ * The catalog service: the toys, their stock, and the stock reservations. `exit` must end the process at
+ * once, because no further write may be acknowledged.
  */
 export function catalogService(environment: CatalogEnvironment, exit: () => void): ServiceDefinition {
   return defineService({
@@ -31,7 +31,8 @@ export function catalogService(environment: CatalogEnvironment, exit: () => void
     errorBody,
     async http(app, context) {
       let source: InvalidationSource | undefined;
-      // Peers identify this process by its port, so nothing is published until it has one.
+      // Peers identify this process by its port, so no invalidation is published until the server is
+      // listening.
       app.server.once('listening', () => {
         source = sourceAt(app, context);
       });

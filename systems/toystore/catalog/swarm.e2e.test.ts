@@ -15,7 +15,10 @@ import { SimulatedFrontEnd } from './testing/simulated-front-end.ts';
 const frontEnds = ['one', 'two', 'three'];
 const wantEveryMs = 250;
 
-/** The faults that the catalog must survive. Disk corruption and replacement would lose its only copy. */
+/**
+ * The faults that the catalog must survive. Disk corruption and replacement are excluded, because they would
+ * destroy the only copy of its data.
+ */
 const kinds: readonly FaultKind[] = [
   ...(['loss', 'duplication', 'reordering', 'splitting', 'partition', 'clog'] as const),
   ...(['crash', 'power-cut', 'pause', 'clock-offset', 'clock-drift', 'clock-jump'] as const),

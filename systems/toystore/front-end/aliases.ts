@@ -2,7 +2,10 @@
 const plainLookup = /^\/products\/\w+$/;
 const storePath = /^\/(products?|orders?|lookup|cache|invalidation)(?=[/?]|$)/;
 
-/** The lookups that take their subject from the query, and the parameter that names it. */
+/**
+ * The lookup routes that take their argument from the query string, each with the name of that query
+ * parameter.
+ */
 const lookups = new Map([
   ['/product', { route: '/products/', parameter: 'name=' }],
   ['/lookup', { route: '/products/', parameter: 'toy_name=' }],

@@ -41,7 +41,8 @@ it('completes in-flight purchases exactly once at the next leader when the leade
   expect(new Set(told.map(({ text }) => text)).size).toBe(20);
   expect((await query).status).toBe(200);
   expect(orders.orders).toHaveLength(ordersBefore + 20);
-  // The purchases waited for the next leader together. None was retried in search of it.
+  // The purchases all waited until the next leader was known. No purchase was retried at other replicas to
+  // find that leader.
   expect(orders.asked.length - askedBefore).toBe(40);
 });
 

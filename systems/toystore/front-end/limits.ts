@@ -1,4 +1,4 @@
-/** Bounds and defaults of the front end. */
+/** Limits and defaults of the front end. */
 export const limits = {
   /** Maximum size of a request body, which is enough for any valid purchase. */
   bodyBytesMax: 64 * 1024,
@@ -16,19 +16,28 @@ export const limits = {
   leaderCheckMsMin: 10,
   leaderCheckMsMax: 60_000,
 
-  /** How long an unavailable catalog is retried, with a delay that grows from the shorter one. */
+  /**
+   * How long calls to an unavailable catalog are retried. The retry delay grows from `catalogRestMs` to
+   * `catalogRestMsMax`.
+   */
   catalogTimeoutMs: 3_000,
   catalogRestMs: 50,
   catalogRestMsMax: 500,
 
-  /** Pages subscribed to the live catalog. Further ones have to retry later. */
+  /**
+   * The maximum number of browser clients subscribed to live catalog updates. Further clients have to retry
+   * later.
+   */
   pagesMax: 256,
   pageRetryAfterMs: 5_000,
-  /** Minimum interval between updates to pages. */
+  /** The minimum interval between updates to browser clients. */
   pageRestMs: 150,
-  /** A page with this many unread bytes is disconnected. */
+  /** A browser client with this many unread bytes is disconnected. */
   pageQueueBytesMax: 256 * 1024,
-  /** How often the catalog is read without a notification, and how often a page gets a heartbeat. */
+  /**
+   * How often the catalog is polled in case a notification was lost, and how often a browser client gets a
+   * heartbeat.
+   */
   pageRefreshMs: 2_000,
   pageSilenceMs: 15_000,
 } as const;

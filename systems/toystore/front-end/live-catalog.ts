@@ -3,18 +3,21 @@ import type { Clock, Timer } from 'holdfast/host';
 import { EventStreams } from 'holdfast/service';
 import { limits } from './limits.ts';
 
-/** The event sent when the catalog cannot be read, so that the page's data may be stale. */
+/**
+ * The event sent when the catalog cannot be read, which tells the browser client that its data may be stale.
+ */
 const away = 'event: away\ndata:\n\n';
 
 /**
- * Streams the catalog to pages as server-sent events. One read serves all pages. It happens after a change,
- * throttled to a rate that people can follow, and periodically in case a notification was lost.
+ * Streams the catalog to browser clients as server-sent events. One read of the catalog serves all clients.
+ * The read happens after a change, throttled to a rate that people can follow, and periodically in case a
+ * notification was lost.
  */
 export class CatalogEventStream {
   readonly #clock: Clock;
   readonly #read: () => Promise<string>;
   readonly #pages = new EventStreams(limits.pageQueueBytesMax);
-  /** The last event. It is empty while no page is subscribed. */
+  /** The last event. It is empty while no browser client is subscribed. */
   #lastEvent = '';
   #writtenAtMs = 0;
   #timer: Timer | undefined;
@@ -44,7 +47,9 @@ export class CatalogEventStream {
     if (this.#pages.size > 0) this.#refreshIn(limits.pageRestMs);
   }
 
-  /** Ends every stream. Pages reconnect to another instance, or to this one after its restart. */
+  /**
+   * Ends every stream. Browser clients reconnect to another instance, or to this instance after its restart.
+   */
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -93,7 +98,7 @@ export class CatalogEventStream {
   #emit(event: string): void {
     const nowMs = this.#clock.nowMs();
     const hasChanged = event !== this.#lastEvent;
-    // Without a heartbeat a page cannot distinguish an idle stream from a dead connection.
+    // Without a heartbeat a browser client cannot distinguish an idle stream from a dead connection.
     if (!hasChanged && nowMs - this.#writtenAtMs < limits.pageSilenceMs) return;
     this.#lastEvent = event;
     this.#writtenAtMs = nowMs;

@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vite
 import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
-/** Tests the page in a real browser. */
+/** Tests the shop's web page in a real browser. */
 
 vi.setConfig({ testTimeout: limits.testMs });
 

@@ -4,7 +4,7 @@ import { limits as bounds } from './limits.ts';
 import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
-/** The page's files, and the stream that keeps it up to date. */
+/** Tests the web page's static files, and the event stream that keeps the page up to date. */
 
 let store: FrontEndFixture;
 

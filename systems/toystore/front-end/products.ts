@@ -58,8 +58,8 @@ export class CachedProductReader {
   }
 
   /**
-   * Subscribes to the catalog at `source`, and drops any subscription to another. `address` is the
-   * `host:port` on which this process listens.
+   * Subscribes to the invalidations of the catalog at `source`, and drops any subscription to another catalog
+   * address. `address` is the `host:port` on which this process listens.
    */
   follow(source: string, address: string, onInvalidated: () => void): void {
     if (this.#each === undefined) return;

@@ -27,7 +27,7 @@ export function frontEndService(environment: FrontEndEnvironment): ServiceDefini
     errorBody: ({ status, message, fields }) =>
       errorBody({ status, message: fields?.[0]?.message ?? message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
-    // The catalog has one instance, so ejecting it gains nothing.
+    // The catalog has one instance, so ejecting it from load balancing gains nothing.
     upstreams: { [catalogServiceName]: { eject: false } },
     addresses: () => ({ [catalogServiceName]: catalog === undefined ? undefined : `http://${catalog}` }),
     start: (context: ServiceContext) => openStore(environment, context),

@@ -47,7 +47,7 @@ it('orders only toys in stock, with the given probability', async () => {
   expect(code).toBe(0);
   expect(store.orders.some(({ name }) => name === 'Sold out')).toBe(false);
   expect(out).toMatch(/\n\d+ lookups found the toy sold out, and no order followed/);
-  // Two of three toys are left.
+  // Two of the three toys are in stock, so about two thirds of the lookups lead to an order.
   expect(store.orders.length).toBeGreaterThan(280);
   expect(store.orders.length).toBeLessThan(390);
 });

@@ -10,7 +10,7 @@ export interface CustomerLoadOptions {
   readonly clients: number;
   /** The probability that a lookup is followed by an order. */
   readonly chance: number;
-  /** Pieces in each order. */
+  /** The number of units in each order. */
   readonly quantity: number;
   readonly seed: number;
   readonly pace: LoadRatePacer;
@@ -27,7 +27,7 @@ export interface CustomerLatencies {
   soldOut: number;
 }
 
-/** Runs all clients concurrently. Each visits the store, and finally reads back its orders. */
+/** Runs all clients concurrently. Each client looks up and buys toys, and finally reads back its orders. */
 export async function runCustomers(options: CustomerLoadOptions): Promise<CustomerLatencies> {
   const measured = {
     lookups: new LatencySamples(),

@@ -86,7 +86,7 @@ describe("the drill's clients", () => {
   it('the clients detect a duplicated order', async () => {
     const store = await FakeToystore.start('makes it twice');
     onTestFinished(() => store.close());
-    // The store doubles every tenth order.
+    // The fake store duplicates every tenth order.
     const checks = await drillOn(store, 60, 11);
     expect(outcomeOf(checks, 'exactly-once')?.[0]).toMatch(/, which no request explains/);
     expect(outcomeOf(checks, 'exactly-once')?.at(-1)).toMatch(/^If another client bought 3 pieces/);

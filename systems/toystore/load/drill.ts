@@ -47,14 +47,17 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   };
 }
 
-/** Whether a visitor of the shop placed this order during the drill. */
+/** Whether a client other than the drill's own placed this order during the drill. */
 const isForeign = (content: string): boolean => !content.startsWith(`${limits.drillQuantity} `);
 
 const mayBeForeign =
   `If another client bought ${limits.drillQuantity} pieces at once meanwhile, as the drill does, ` +
   'it may be that order: run the drill again.';
 
-/** The log is checked up to its first violation, which names the guarantee. The others are not judged. */
+/**
+ * The order log is checked up to its first violation, which determines the guarantee that is reported as
+ * broken. The other guarantees are reported as not checked.
+ */
 export function orderLogChecks(
   { appends, reads }: Pick<ClientHistory, 'appends' | 'reads'>,
   finals: readonly FinalLog[],

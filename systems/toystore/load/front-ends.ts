@@ -7,7 +7,7 @@ import { startUncachedFrontEnd } from './uncached-front-end.ts';
 export interface FrontEnd {
   readonly cache: CacheMode;
   readonly address: string;
-  /** Only a front end that the load has started can be stopped. */
+  /** Only a front end that the load generator has started can be stopped. */
   stop?(): Promise<void>;
 }
 

@@ -23,7 +23,7 @@ export class ClientHistory {
   readonly reads: NumberRead[] = [];
   /** Error responses and broken connections. */
   readonly errors = new ViolationCounter();
-  /** Orders that read back as something else, or not at all. */
+  /** Orders that were read back with different contents, or were not found. */
   readonly mismatches = new ViolationCounter();
 
   constructor(record: DrillContext['record'] = () => {}) {
@@ -43,7 +43,7 @@ export class ClientHistory {
     const isRefused = status === 400 || status === 404 || status === 503;
     const output = isRefused ? 'failed' : data?.order_number;
     this.appends.push(output === undefined ? request : { ...request, answer: { returnMs, output } });
-    // Being sold out is not an error, because another client may have bought the last piece.
+    // Being sold out is not an error, because another client may have bought the last unit.
     const isSoldOut = status === 400 && problem.includes('not enough stock');
     if (data !== undefined || isSoldOut) this.#served(exchange);
     else this.#failed(exchange, `order ${purchase.name}`);
@@ -86,7 +86,9 @@ export class ViolationCounter {
   }
 }
 
-/** Rounds outwards to hundredths, so that overlapping operations still overlap. */
+/**
+ * Rounds the start time down and the end time up to hundredths, so that overlapping operations still overlap.
+ */
 function rounded({ client, callMs, returnMs }: RecordedRequest): Omit<RecordedRequest, 'reply'> {
   return { client, callMs: Math.floor(callMs * 100) / 100, returnMs: Math.ceil(returnMs * 100) / 100 };
 }

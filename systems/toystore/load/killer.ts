@@ -10,7 +10,7 @@ export interface ReplicaKill {
   readonly wasLeader: boolean;
 }
 
-/** The leader's share of the kills. Losing it stalls all clients. */
+/** The fraction of the kills that target the leader. Losing the leader stalls all clients. */
 const leaderShare = 0.6;
 
 /**

@@ -17,7 +17,10 @@ export const limits = {
   killEveryMaxS: 600,
   /** Lookups per second during a drill, which shares its machine with the shop. */
   drillRate: 60,
-  /** The quantity of a drill's order, which distinguishes it from a visitor's smaller one. */
+  /**
+   * The quantity of each order that a drill places, which distinguishes it from the smaller orders of other
+   * clients.
+   */
   drillQuantity: 3,
   partsMax: 20,
 
@@ -36,8 +39,8 @@ export const limits = {
   progressPeriodMs: 100,
   frontEndStartMaxMs: 20_000,
 
-  /** Mismatches and errors that are shown; all are counted. */
+  /** The maximum number of mismatches and errors that are shown; all are counted. */
   shownMax: 5,
-  /** Points of each line of the plot over time. */
+  /** The number of points in each series of the latency-over-time plot. */
   timelinePoints: 240,
 } as const;

@@ -2,18 +2,27 @@ import { setTimeout } from 'node:timers/promises';
 
 export interface LoadRatePacerOptions {
   readonly startMs: number;
-  /** Maximum visits of all clients together. Undefined means no limit. */
+  /**
+   * The maximum number of visits (a lookup, possibly followed by an order) of all clients together. Undefined
+   * means no limit.
+   */
   readonly visitsMax?: number | undefined;
   readonly endMs?: number | undefined;
-  /** Visits per second. If undefined, each starts as soon as its client is free. */
+  /**
+   * Visits (a lookup, possibly followed by an order) per second. If undefined, each visit starts as soon as
+   * its client is free.
+   */
   readonly rate: number | undefined;
   readonly interrupted: AbortSignal;
 }
 
-/** Schedules the start of visits. All clients share one rate. */
+/**
+ * Schedules the start of visits, each of which is a lookup that an order may follow. All clients share one
+ * rate.
+ */
 export class LoadRatePacer {
   readonly #options: LoadRatePacerOptions;
-  /** The number of visits that have begun. */
+  /** The number of visits (a lookup, possibly followed by an order) that have begun. */
   begun = 0;
 
   constructor(options: LoadRatePacerOptions) {
@@ -21,9 +30,9 @@ export class LoadRatePacer {
   }
 
   /**
-   * Resolves when the next visit is due, with the time that its latency counts from, or undefined if there is
-   * none. At a fixed rate, a visit without a free client counts from when it was due, which avoids
-   * coordinated omission.
+   * Resolves when the next visit (a lookup, possibly followed by an order) is due, with the time from which
+   * its latency is measured, or undefined if no visits remain. At a fixed rate, a visit that had to wait for
+   * a free client is measured from when it was due, which avoids coordinated omission.
    */
   async next(): Promise<number | undefined> {
     const { startMs, visitsMax, endMs = Number.POSITIVE_INFINITY, rate, interrupted } = this.#options;
@@ -34,7 +43,8 @@ export class LoadRatePacer {
     const aheadMs = dueMs - performance.now();
     if (aheadMs <= 0) return dueMs;
     await setTimeout(aheadMs, undefined, { signal: interrupted }).catch(() => {});
-    // Latency counts from now, because the lateness of the timer is not the service's.
+    // Latency is measured from now, because a late timer in the load generator must not count as the
+    // service's latency.
     return interrupted.aborted ? undefined : performance.now();
   }
 }

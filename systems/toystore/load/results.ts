@@ -24,7 +24,7 @@ export interface LoadResults {
   readonly mismatches: ViolationCounter;
   /** The violation found in the order log, from the clients' history and the replicas' contents. */
   readonly violation: LogViolation | undefined;
-  /** Replicas whose orders were compared. */
+  /** The number of replicas whose orders were compared. */
   readonly replicas: number;
 }
 

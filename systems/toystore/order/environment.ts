@@ -33,8 +33,8 @@ export interface OrderEnvironment {
 }
 
 /**
- * Reads the environment. The replicas are configured either one by one, or as a list in which this replica
- * finds its own address.
+ * Reads the environment. The replicas are configured either with separate variables for each replica, or as a
+ * list in which this replica finds its own address.
  */
 export function readEnvironment(variables: Variables): OrderEnvironment {
   const env = readVariables(schema, variables);
@@ -44,7 +44,8 @@ export function readEnvironment(variables: Variables): OrderEnvironment {
   const { id, address } = ownMember(env, members, port);
   const own = must(readAddress(address), 'a checked address');
   const isNamed = env.ORDER_ADDRESSES !== undefined || env[`ORDER_PORT_${id as 1 | 2 | 3}`] !== undefined;
-  // PORT overrides the port, unless the address was configured: a proxy may then be in front of it.
+  // PORT overrides the port of this replica's address, unless that address was configured explicitly: it may
+  // then be the address of a proxy in front of the replica.
   const ownPort = isNamed || !port ? own.port : port;
   const isLocal = /^(127\.|localhost$|::1$)/.test(own.host);
   const folder =

@@ -20,7 +20,7 @@ async function stockTaken(): Promise<readonly [taken: number, released: number]>
   return [account?.taken ?? 0, account?.released ?? 0];
 }
 
-/** Checks that nothing was sold and that all stock taken was returned. */
+/** Checks that nothing was sold and that all reserved stock was released. */
 async function expectNothingSold(): Promise<void> {
   const isBack = async (): Promise<boolean> => {
     const [taken, released] = await stockTaken();

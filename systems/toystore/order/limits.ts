@@ -1,4 +1,4 @@
-/** Bounds and defaults of the order replicas. */
+/** Limits and defaults of the order replicas. */
 export const limits = {
   replicasMax: 9,
 
@@ -6,12 +6,13 @@ export const limits = {
   timeoutMs: 10_000,
   /**
    * An order is abandoned this long before its caller's deadline, so that the caller receives the failure in
-   * time. The lead is capped at the given share of the timeout.
+   * time. This margin is capped at the given fraction of the timeout.
    */
   failureLeadMs: 2_000,
   failureLeadShare: 0.5,
   /**
-   * A logged request that no client waits for is abandoned after this time, which exceeds a caller's timeout.
+   * A purchase in the replicated log that no client waits for is abandoned after this time, which exceeds a
+   * caller's timeout.
    */
   orphanMs: 12_000,
   /** The purchase coordinator's tick period while it has work. */
@@ -19,9 +20,12 @@ export const limits = {
 
   /** Purchases in flight, including those whose stock the catalog still has to release. */
   purchasesMax: 10_000,
-  /** Maximum concurrent catalog requests. After a failure it restarts at one and grows with each success. */
+  /**
+   * The maximum number of concurrent catalog requests. After a failure the concurrency limit restarts at one
+   * and grows with each success.
+   */
   catalogInFlightMax: 256,
-  /** How many reservations may overtake a release. */
+  /** How many stock reservations may be sent to the catalog ahead of a waiting release. */
   takesBeforeRelease: 32,
   /** The pause before the catalog is called again after a failure. */
   catalogRestMs: 100,
@@ -38,7 +42,7 @@ export const limits = {
   pageOrders: 4_096,
   /** The number of latest orders that are deduplicated by Idempotency-Key, plus up to one page. */
   keysKept: 1_000_000,
-  /** The initial size of the key table, which must be a power of two. */
+  /** The initial size of the hash table of idempotency keys, which must be a power of two. */
   keyPlacesMin: 1_024,
   /** The number of requests or product names in one chunk of a snapshot. */
   partRecords: 100,

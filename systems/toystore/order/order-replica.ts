@@ -35,7 +35,7 @@ export interface OrderReplicaOptions {
   readonly clock: Clock;
   readonly catalog: CatalogClient;
   readonly log: OrderLog;
-  /** The log's own state machine. */
+  /** The state machine to which the replicated log applies its commands. */
   readonly book: OrderBook;
 }
 
@@ -45,7 +45,7 @@ export interface PurchaseRequest {
   readonly quantity: number;
   /** The `Idempotency-Key`, any string. Requests with the same key are the same order. */
   readonly key: string;
-  /** How long its caller waits; 10 s by default. */
+  /** How long the caller waits for the result; 10 s by default. */
   readonly timeoutMs?: number | undefined;
   /** The W3C `traceparent` of the trace for all work on this order. */
   readonly traceparent?: string | undefined;
@@ -69,7 +69,7 @@ export class OrderReplica {
   readonly #options: OrderReplicaOptions;
   readonly #coordinator: PurchaseCoordinator;
   readonly #step: (event: CoordinatorEvent) => void;
-  /** The waiting clients, by ticket. */
+  /** The waiting clients, by the ticket number that identifies each. */
   readonly #waiting = new Map<number, Customer>();
   /** The term in which this replica leads, or undefined if it does not. */
   #leadsIn: number | undefined;
@@ -94,7 +94,7 @@ export class OrderReplica {
 
   /**
    * Places an order. `done` is called once, unless the caller first calls the returned function to signal
-   * that it has left.
+   * that it has stopped waiting.
    */
   order(
     { name, quantity, key, timeoutMs = limits.timeoutMs, traceparent }: PurchaseRequest,
@@ -109,7 +109,8 @@ export class OrderReplica {
       key: idempotencyDigestOf(key),
       name,
       quantity,
-      // Use microseconds, since no log takes more than one request per microsecond.
+      // Request ids are based on this timestamp. Microseconds keep them unique, since no log accepts more
+      // than one request per microsecond.
       offset: Math.max(0, Math.floor(this.#clock.wallMs())) * 1_000,
       untilMs: this.#clock.nowMs() + timeoutMs - leadMs,
     };
@@ -146,7 +147,10 @@ export class OrderReplica {
     });
   }
 
-  /** Redirects all waiting clients. The log's owner closes the log. */
+  /**
+   * Tells all waiting clients to retry at the leader. The replicated log is not closed here, but by its
+   * owner.
+   */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -11,7 +11,7 @@ import { OrderReplica } from './order-replica.ts';
 import { addOrderRoutes, addPublicRoutes } from './routes.ts';
 
 /**
- * One of the replicas that keep the orders. `exit` must end the process at once, because nothing more may be
+ * One replica of the order service. `exit` must end the process at once, because no further write may be
  * acknowledged.
  */
 export function orderService(environment: OrderEnvironment, exit: () => void): ServiceDefinition {
@@ -19,7 +19,7 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
   return defineService({
     name: 'toystore-order',
     errorBody,
-    // The catalog has one instance, so ejecting it gains nothing.
+    // The catalog has one instance, so ejecting it from load balancing gains nothing.
     upstreams: { [catalogServiceName]: { eject: false, inFlightMax: limits.catalogInFlightMax } },
     addresses: () => ({ [catalogServiceName]: catalog === undefined ? undefined : `http://${catalog}` }),
     async http(app, context) {

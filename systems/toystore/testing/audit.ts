@@ -3,8 +3,8 @@ import type { ConfirmedOrder, RecordingTestCustomers } from './customers.ts';
 import type { ToystoreUnderTest } from './toystore.ts';
 
 /**
- * Returns the violations found after all customers have left. Exactly the acknowledged orders must exist, all
- * replicas must agree, and the stock taken must equal the orders.
+ * Returns the violations found after all customers have finished. Exactly the acknowledged orders must exist,
+ * all replicas must agree, and the reserved stock must equal the quantity ordered.
  */
 export async function auditOrders(
   store: ToystoreUnderTest,

@@ -120,7 +120,7 @@ export class ToystoreUnderTest {
     return this.frontEnd.ask('POST', '/orders', { name, quantity }, headers);
   }
 
-  /** What each replica exports, once all have all orders. */
+  /** Returns each replica's CSV export of the orders, once all replicas have every order. */
   async exports(): Promise<readonly string[]> {
     let texts: readonly string[] = [];
     await until(async () => {

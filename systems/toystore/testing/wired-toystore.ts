@@ -61,7 +61,7 @@ export class NetworkNamespaceToystore {
   }
 }
 
-/** The id of the replica that leads, as this one sees it. */
+/** Returns the id of the leader, as the given replica reports it. */
 async function leaderOf(replica: ServiceProcess): Promise<unknown> {
   return (await replica.ask('GET', '/leader')).body.leader_id;
 }

@@ -1,7 +1,10 @@
 import path from 'node:path';
 import { build } from 'vite';
 
-/** Bundles a script for a browser. It fails if the script reaches a module of Node. */
+/**
+ * Bundles a script for a browser. It fails if the script imports a Node built-in module, directly or
+ * indirectly.
+ */
 export async function bundleForBrowser(
   source: string,
   options: { external?: string[]; treeshake?: false },

@@ -10,7 +10,10 @@ export const giftCardGuideCliArguments = blocks('sh')[1].trim().split(' ').slice
 export const giftCardGuideExpectedReport = blocks('text')[0];
 export const recordedApiKey = 'recorded-key-0123456789';
 
-/** Writes the application of the guide "Find bugs in an existing application". Returns what corrects it. */
+/**
+ * Writes the application of the guide "Find bugs in an existing application". Returns a function that fixes
+ * the application's bug.
+ */
 export function writeGiftCardSampleApp(folder, origin = 'http://cards.invalid') {
   const [server, correction] = blocks('js');
   const json = (value) => ({ mimeType: 'application/json', text: JSON.stringify(value) });

@@ -18,10 +18,13 @@ export function copyCheckout(clone) {
   }
 }
 
-/** Packs a copy of the checkout in the terminal's folder, and returns the tarball, which lies beside that. */
+/**
+ * Packs a copy of the checkout in the terminal's folder, and returns the path of the tarball, which is in the
+ * parent folder.
+ */
 export async function packCheckout({ cwd: clone, run }) {
   copyCheckout(clone);
-  // What the set-up has installed and built here need not be made again.
+  // Reuse the dependencies and built pages of this checkout, instead of installing and building them again.
   fs.symlinkSync(path.join(repositoryRoot, 'node_modules'), path.join(clone, 'node_modules'));
   for (const built of ['.cache/pages', 'src/servers/console/page/dist', 'systems/barbershop/page/dist']) {
     fs.cpSync(path.join(repositoryRoot, built), path.join(clone, built), { recursive: true });
@@ -30,7 +33,10 @@ export async function packCheckout({ cwd: clone, run }) {
   return fs.globSync(path.join(clone, '../holdfast-*.tgz'))[0];
 }
 
-/** A user's terminal in `folder`: the machine's Node or the given version, without this checkout's. */
+/**
+ * Simulates a user's terminal in `folder`. Its PATH has the machine's Node or the given Node version, but not
+ * this checkout's Node.
+ */
 export function openTerminal(work, folder, version) {
   const tools = path.join(work, 'tools');
   const cwd = path.join(work, folder);
@@ -100,7 +106,7 @@ export async function startProjectTopology({ cwd, env, run }, config = 'holdfast
   };
 }
 
-/** Starts the project that `init` writes, tries it, and returns it. */
+/** Starts the project that `init` generates, smoke-tests it, and returns the running application. */
 export async function smokeTestStarterApp(user, config) {
   const app = await startProjectTopology(user, config);
   const order = '{"id":"o1","email":"ada@example.com","cents":250}';

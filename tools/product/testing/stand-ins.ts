@@ -14,8 +14,8 @@ async function listen(server) {
 }
 
 /**
- * Stripe's API for a checkout, and its hosted page, which delivers the event twice when the customer pays.
- * `/hostile` is a page of another origin that posts a form to the shop.
+ * A mock of Stripe's checkout API and its hosted payment page, which delivers the webhook event twice when
+ * the customer pays. `/hostile` is a page of another origin that posts a form to the shop.
  */
 export async function startStripe(shopUrl, secret) {
   const deliveries = [];

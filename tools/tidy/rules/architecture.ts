@@ -1,7 +1,10 @@
 import type { LintRule } from '../finding.ts';
 import { srcFolderOf } from '../layout.ts';
 
-/** ARCHITECTURE.md must name each folder of src, and a group's README each folder in that group. */
+/**
+ * ARCHITECTURE.md must name each folder of src, and the README of a folder that groups other folders must
+ * name each of them.
+ */
 export const architectureDocRule: LintRule = {
   name: 'architecture',
   *check(tree) {

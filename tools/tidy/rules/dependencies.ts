@@ -3,7 +3,10 @@ import { isPathInFolder, isTestFile, isWebPageSource } from '../layout.ts';
 
 const exampleDependencies = ['@duckdb/node-api'];
 
-/** Shipped code imports only the package's dependencies. The acceptance suites are tests that users call. */
+/**
+ * Shipped code may import only the package's declared dependencies. The acceptance suites are exempt, because
+ * they are tests that users call.
+ */
 export const declaredDependenciesRule: LintRule = {
   name: 'dependencies',
   *check(tree) {
@@ -16,7 +19,8 @@ export const declaredDependenciesRule: LintRule = {
           yield { file, line, sentence: `package.json exports no "${specifier}".` };
         } else if (target.kind === 'package' && isHeld && !typeOnly) {
           if (target.name in tree.manifest.dependencies) continue;
-          // `holdfast init` gives an example the packages that only it needs.
+          // These packages are exempt, because `holdfast init` adds them to the dependencies of the example
+          // that needs them.
           if (isPathInFolder(file, 'systems') && exampleDependencies.includes(target.name)) continue;
           const sentence = `"${target.name}" is not among the dependencies users get.`;
           yield { file, line, sentence };

@@ -1,7 +1,9 @@
 import { defineImportLintRule } from '../import-rule.ts';
 import { isTestFile, layerRankOf, srcFolderOf, testOnlyFolders, upwardTestImports } from '../layout.ts';
 
-/** Imports between the folders of src point one way only. Type imports count, since they couple too. */
+/**
+ * Imports between the folders of src point one way only. Type imports count, since they also create coupling.
+ */
 export const importDirectionRule = defineImportLintRule('direction', ({ from, to }) => {
   const own = srcFolderOf(from);
   if (own === undefined) return undefined;

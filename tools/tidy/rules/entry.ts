@@ -2,7 +2,10 @@ import { defineImportLintRule } from '../import-rule.ts';
 import { importableSubfolders, isPathInFolder, srcFolderOf } from '../layout.ts';
 import type { RepositoryTree } from '../tree.ts';
 
-/** A folder of src is entered through its index; from outside src, by the name of the package. */
+/**
+ * A folder of src must be imported through its index file. Code outside src must import it by the package
+ * name.
+ */
 export const importViaIndexRule = defineImportLintRule('entry', ({ from, to, specifier }, tree) => {
   const own = srcFolderOf(from);
   const other = srcFolderOf(to);
@@ -10,7 +13,7 @@ export const importViaIndexRule = defineImportLintRule('entry', ({ from, to, spe
   const isRelative = specifier.startsWith('.');
   if (own === undefined && isRelative) return `From out here the platform is imported ${byName(tree, to)}.`;
   if (own !== undefined && !isRelative) return `Inside src the path of ${to} is used, not "${specifier}".`;
-  // The main imports name single files, so that they load little.
+  // The package's main entry points import individual files, so that they load few modules.
   if (own === 'entries/main' || own === 'entries/testing') return undefined;
   const index = entryTo(to);
   return to === index ? undefined : `src/${other} is entered only through ${index}.`;

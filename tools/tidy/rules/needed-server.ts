@@ -6,9 +6,9 @@ import type { ParsedSourceFile } from '../source.ts';
 import type { RepositoryTree } from '../tree.ts';
 
 /**
- * A test that needs a server says so in its name, `store.redis.test.ts`, and no other test does: it is left
- * out where the server is missing. These need the server: a module called `testing/redis...`, its importers,
- * and test code that imports the client library itself.
+ * A test that needs a server must say so in its file name, as in `store.redis.test.ts`, and no other test
+ * may, because such tests are skipped where the server is missing. The code that needs the server is: a
+ * module called `testing/redis...`, its importers, and test code that imports the client library itself.
  */
 export const testServerSuffixRule: LintRule = {
   name: 'needed-server',
@@ -63,7 +63,7 @@ function importsOneOf({ imports }: ParsedSourceFile, files: ReadonlySet<string>)
   );
 }
 
-/** `store` for `a/store.test.ts`. */
+/** Returns a test file's base name, such as `store` for `a/store.test.ts`. */
 function plainName(file: string): string {
   return path.posix.basename(file, '.test.ts');
 }

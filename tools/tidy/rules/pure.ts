@@ -14,7 +14,10 @@ const impure = new Set([
   ...['globalThis', 'require', 'WeakRef', 'FinalizationRegistry'],
 ]);
 
-/** Cores, std, and the modules that a core imports from its own folder must be deterministic. */
+/**
+ * Protocol cores (state machines), `foundation/std`, and the modules that a core imports from its own folder
+ * must be deterministic.
+ */
 export const deterministicCoreRule: LintRule = {
   name: 'pure',
   *check(tree) {
@@ -35,7 +38,8 @@ function pureSources(tree: RepositoryTree): Map<ParsedSourceFile, string | undef
     const isStd = isPathInFolder(source.path, 'src/foundation/std') && !isTestFile(source.path);
     if (isStd || isProtocolCoreFile(source.path)) found.set(source, undefined);
   }
-  // A Map visits what is added during the visit: this follows imports to the end.
+  // Iterating a Map also visits entries added during the iteration, so this loop follows imports
+  // transitively.
   for (const [source, reachedFrom] of found) {
     for (const site of source.imports) {
       if (site.target.kind !== 'file' || !isOwn(source, site)) continue;
@@ -82,8 +86,8 @@ function isAllowed(source: ParsedSourceFile, site: ImportSite): boolean {
 }
 
 /**
- * Whether the import is of the same folder of src, or the same system, and loaded at run time. A driver never
- * counts as a core's own.
+ * Whether the import is loaded at run time and stays within the same folder of src, or the same example
+ * system. An import from a `driver/` folder, which holds the I/O code, never counts.
  */
 function isOwn(source: ParsedSourceFile, { target, typeOnly }: ImportSite): boolean {
   if (target.kind !== 'file' || typeOnly || target.path.includes('/driver/')) return false;

@@ -6,7 +6,7 @@ const mention = /\bnpm (?:run (?:-\S+ )*([a-z][\w:-]*)|(start|test)\b)/g;
 const lifecycle = /^(prepare|prepublishOnly|prepack|postpack|install|preinstall|postinstall)$/;
 const setup = 'node tools/setup.mjs';
 
-/** The npm scripts that docs name must exist, start existing files, and run the set-up first. */
+/** The npm scripts that the docs name must exist, start existing files, and run the set-up script first. */
 export const npmScriptsRule: LintRule = {
   name: 'scripts',
   *check(tree) {

@@ -1,6 +1,9 @@
 import type { LintRule } from '../finding.ts';
 
-/** Every file runs as it is written: no TypeScript that needs to be compiled. */
+/**
+ * Node must be able to run every file by only stripping its types, so TypeScript syntax that needs
+ * compilation is forbidden.
+ */
 export const erasableSyntaxRule: LintRule = {
   name: 'syntax',
   *check(tree) {

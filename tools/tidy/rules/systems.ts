@@ -1,7 +1,10 @@
 import { defineImportLintRule } from '../import-rule.ts';
 import { exampleSystemNameOf, isPathInFolder, srcFolderOf } from '../layout.ts';
 
-/** A system is written as any user would write it: its own files, packages, and the platform by its name. */
+/**
+ * An example system is written as any user would write it: it imports only its own files, npm packages, and
+ * Holdfast by its package name.
+ */
 export const exampleSystemImportsRule = defineImportLintRule('systems', ({ from, to }) => {
   const own = exampleSystemNameOf(from);
   if (own === undefined) return undefined;

@@ -1,6 +1,6 @@
 import type { LintRule } from '../finding.ts';
 
-/** Work left for later is an issue; a comment may point to it. */
+/** Deferred work must be tracked in an issue, which a comment may refer to. */
 export const todoCommentRule: LintRule = {
   name: 'todo',
   *check(tree) {

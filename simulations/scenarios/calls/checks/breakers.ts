@@ -27,7 +27,10 @@ export class BreakersCheck implements UpstreamInvariantCheck {
     }
   }
 
-  /** The slot is taken exactly while a probe is in flight, so that none is lost. */
+  /**
+   * Checks that a circuit breaker's probe slot is occupied exactly while a probe is in flight, so that the
+   * slot never leaks.
+   */
   #probes({ core, inFlight }: UpstreamTransition): void {
     const probes = new Map<ObservedUpstreamEndpoint, number>();
     for (const { isProbe, epoch, endpoint } of inFlight) {
@@ -59,7 +62,8 @@ export class BreakersCheck implements UpstreamInvariantCheck {
       [...before].some(([endpoint, { state }]) => endpointInstanceId(endpoint) === id && state !== 'closed')
     )
       return;
-    // Check before and after the step, since its event may have revealed or used another instance.
+    // Look for another usable instance both before and after the step, because the step's event may have made
+    // one available or unavailable.
     const wasLeft = [...before].some(
       ([other, { isEligible, state, avoidUntilMs }]) =>
         endpointInstanceId(other) !== id && isEligible && state === 'closed' && nowMs >= avoidUntilMs,

@@ -9,7 +9,7 @@ import type {
 /** Clocks are read in fractions of a millisecond. */
 const toleranceMs = 1;
 
-/** Checks the rule `ending` in the core. The exchange checks deadlines. */
+/** Checks the invariant `ending` in the client's state machine. `SimulatedCall` checks the deadlines. */
 export class CallCompletionCheck implements UpstreamInvariantCheck {
   readonly #violations: InvariantViolations;
   readonly #pausedAtMs: () => number;
@@ -38,7 +38,7 @@ export class CallCompletionCheck implements UpstreamInvariantCheck {
     }
   }
 
-  /** An attempt may last as long as its caller's timeout. */
+  /** Checks that an attempt lasts no longer than the call's `attemptTimeoutMs`. */
   #inTime({ call, sentAtMs }: ObservedCallAttempt, nowMs: number): void {
     const { attemptTimeoutMs } = call.terms;
     if (attemptTimeoutMs === undefined || call.isCommitted || this.#pausedAtMs() >= sentAtMs) return;

@@ -69,8 +69,9 @@ export class CallQueueCheck implements UpstreamInvariantCheck {
 }
 
 /**
- * Whether a waiting call could have used the endpoint that another got: it has not tried that endpoint, and
- * did not have to skip it. Only first attempts of retryable calls can be probes.
+ * Whether a waiting call could have used the endpoint that another call was given: the waiting call has not
+ * tried that endpoint, and did not have to skip it. Only first attempts of retryable calls can be circuit
+ * breaker probes.
  */
 function couldGo(
   { tried, terms }: ObservedUpstreamCall,

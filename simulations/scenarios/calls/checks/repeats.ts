@@ -14,11 +14,14 @@ interface History {
   /** Whether every finished attempt was provably never sent. */
   neverLeft: boolean;
   isCommitted: boolean;
-  /** Whether the last finished attempt may be retried without spending budget. */
+  /** Whether the last finished attempt may be retried without using the retry budget. */
   isNextFree: boolean;
 }
 
-/** Rules `budget` and `repeats`: which attempts are retried, how often, and at what cost in budget. */
+/**
+ * Checks the invariants `budget` and `repeats`: which attempts are retried, how often, and at what cost to
+ * the retry budget.
+ */
 export class RetryRulesCheck implements UpstreamInvariantCheck {
   readonly #violations: InvariantViolations;
   readonly #histories = new Map<ObservedUpstreamCall, History>();
@@ -74,7 +77,7 @@ export class RetryRulesCheck implements UpstreamInvariantCheck {
     const rivals = earlier.filter((other) => step.inFlight.has(other));
     const [rival] = rivals;
     const isHedge = rival !== undefined;
-    // A late attempt keeps running, unless the call has its own attempt timeout.
+    // A slow attempt keeps running beside its retry, unless the call has its own attempt timeout.
     const isLate =
       isHedge && terms.attemptTimeoutMs === undefined && step.nowMs >= rival.sentAtMs + rival.patienceMs;
     if (rivals.length > (terms.hedge === true || isLate ? 1 : 0)) {
@@ -98,7 +101,10 @@ export class RetryRulesCheck implements UpstreamInvariantCheck {
     else this.#pays(attempt, step);
   }
 
-  /** A free retry of an unsent attempt must go to a healthy instance, unless it is a probe. */
+  /**
+   * Retrying an unsent attempt costs no retry budget, but the retry must go to a healthy instance unless it
+   * is a circuit breaker probe.
+   */
   #free(attempt: ObservedCallAttempt, { event, before, nowMs }: UpstreamTransition): void {
     if (event.type !== 'outcome' || event.attempt.call !== attempt.call || attempt.isProbe) return;
     const standing = before.get(attempt.endpoint);

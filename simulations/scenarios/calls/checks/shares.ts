@@ -6,7 +6,7 @@ import {
   type UpstreamTransition,
 } from '../watch.ts';
 
-/** The minimum number of attempts for a share to be significant. */
+/** The minimum number of attempts for an instance's share of the traffic to be statistically significant. */
 const sharedMin = 60;
 
 /** The maximum share of attempts for an instance known to fail: a tenth, plus a margin for chance. */
@@ -66,7 +66,7 @@ export class PoisonRequestCheck implements UpstreamInvariantCheck {
     for (const effect of effects) {
       if (effect.type !== 'report' || effect.report.type !== 'ejected') continue;
       const { instance, why } = effect.report;
-      // A probe that meets a poisoned request causes no new ejection.
+      // A probe that fails because its request fails on every instance does not count as a new ejection.
       const isNew = [...before].some(
         ([each, { state }]) => endpointInstanceId(each) === instance && state === 'closed',
       );
@@ -88,7 +88,7 @@ export class StarvationCheck implements UpstreamInvariantCheck {
     this.#served.clear();
   }
 
-  /** Returns the endpoints that have had no call since then. */
+  /** Returns the endpoints that have received no call since `begin`. */
   starving(endpoints: readonly ObservedUpstreamEndpoint[]): readonly ObservedUpstreamEndpoint[] {
     return endpoints.filter((endpoint) => !this.#served.has(endpoint));
   }

@@ -11,7 +11,7 @@ type Headers = Readonly<Record<string, string | undefined>>;
 export interface FetchClientOptions {
   /** The address of the gateway, or of a service without a `prefix`. The default is the page's origin. */
   readonly baseUrl?: string | undefined;
-  /** Headers for every request. One that is undefined is left out. */
+  /** Headers for every request. A header whose value is undefined is left out. */
   readonly headers?: Headers | (() => Headers | Promise<Headers>) | undefined;
   /** `include` sends cookies to another origin. */
   readonly credentials?: 'omit' | 'same-origin' | 'include' | undefined;

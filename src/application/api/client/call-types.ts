@@ -65,9 +65,9 @@ type Arguments<Op extends Operation, Options> = Op extends { readonly upload: ob
 export interface OperationMethod<Op extends Operation, Options> {
   /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */
   (...given: Arguments<Op, Options>): Promise<ValueOf<Op>>;
-  /** The same call, but a declared failure is returned, with its type. */
+  /** Makes the call, but returns a declared failure as a typed value instead of rejecting. */
   result(...given: Arguments<Op, Options>): Promise<OperationResult<Op>>;
-  /** The same call, but it also returns the status and the headers. */
+  /** Makes the call, and also returns the response's status and headers. */
   response(...given: Arguments<Op, Options>): Promise<SuccessfulResponse<Op>>;
 }
 

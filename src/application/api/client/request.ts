@@ -23,7 +23,7 @@ type Fields = Readonly<Record<string, unknown>>;
  * implementation is smaller, and returns false when it is unsure.
  */
 export interface InputEncodingCheck {
-  /** Whether `json` may stand for an input that JSON cannot represent in full. */
+  /** Whether `json` is an acceptable encoding of an input that JSON cannot represent in full. */
   acceptsLossy?(schema: Schema, input: unknown, json: unknown): Promise<boolean>;
   /**
    * Returns a function that checks whether the service would parse the URL values in `texts` back into the
@@ -33,8 +33,8 @@ export interface InputEncodingCheck {
 }
 
 /**
- * Returns a function that writes the input of an operation as a request. It rejects with `InvalidInput` if
- * the handler would get another value.
+ * Returns a function that encodes the input of an operation as a request. It rejects with `InvalidInput` if
+ * the handler would receive a value that differs from the input.
  */
 export function createRequestWriter(
   binding: Binding,

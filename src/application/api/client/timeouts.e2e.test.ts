@@ -15,7 +15,7 @@ const Front = defineApi('front', {
   all: { http: 'GET /all', output: z.array(z.string()) },
 });
 
-/** Longer than an untyped call waits. */
+/** The delay is longer than the default timeout of an untyped call. */
 const late = (text: string) => sleep(1_300, text);
 let statedRuns = 0;
 const slow = implement(Slow, {

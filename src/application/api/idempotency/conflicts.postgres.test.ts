@@ -41,7 +41,7 @@ it('charges each of 30 buyers of one item once', async () => {
 it('repeats what came before the transaction without holding a connection', async () => {
   let runs = 0;
   await using app = await startShop(async (_, { database, tx }) => {
-    // This needs the only connection.
+    // This query needs the pool's only connection, so the handler's transaction must not be holding it.
     await countIn(database);
     if (++runs < 3) await sql`DO 'BEGIN RAISE serialization_failure; END'`.execute(tx);
     return runs;

@@ -22,7 +22,7 @@ export interface IdempotentRequest {
 export interface IdempotencyEntry extends IdempotentRequest {
   readonly id: string;
   readonly fingerprint: string;
-  /** The key for the calls that the handler makes. */
+  /** The idempotency key for the downstream calls that the handler makes. */
   readonly idempotencyKey: string;
 }
 

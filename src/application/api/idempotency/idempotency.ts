@@ -70,8 +70,8 @@ export class IdempotencyStore {
   }
 
   /**
-   * Runs `work` in a transaction unless the key has a response. Rejects with `already_exists` if its input
-   * was different.
+   * Runs `work` in a transaction unless a response is already stored for the key. Rejects with
+   * `already_exists` if the stored request had a different input.
    */
   async byInput(request: IdempotentRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
     const entry = idempotencyEntryOf(this.#service, request);
@@ -155,7 +155,7 @@ export class IdempotencyStore {
   }
 
   async #store(tx: Tx, entry: IdempotencyEntry, response: EndpointResponse): Promise<EndpointResponse> {
-    // Unlike an UPDATE, this takes no predicate lock that other keys could conflict with.
+    // Unlike an UPDATE, an upsert takes no predicate lock that requests with other keys could conflict with.
     const insert = this.#insert(entry, encodeResponse(entry, response));
     await sql`${insert} DO UPDATE SET response = excluded.response`.execute(bookkeeping(tx, 'deferred'));
     return response;

@@ -35,7 +35,8 @@ export function inLazyTransaction<T>(
 }
 
 /**
- * Creates the `once` function for one run of a handler. `results` is shared by all runs of the same request.
+ * Creates the `once` function, which caches a call's result across reruns of a handler. `results` is shared
+ * by all runs of the same request.
  */
 function onceWith(results: Map<string, Promise<unknown>>): CallOnceAcrossRetries {
   const used = new Set<string>();

@@ -36,7 +36,7 @@ const byTenant = { idempotencyScope: ({ tenant }) => tenant };
 const as = (tenant) => ({ headers: { 'x-tenant': tenant } });
 const sha256 = (text) => hash('sha256', text, 'base64url');
 
-/** Stores a key as 0.2.0 and 0.3.0 did. */
+/** Stores an idempotency key in the format of releases 0.2.0 and 0.3.0. */
 const storeOldKey = (app, operation, input) =>
   app
     .database('shop')

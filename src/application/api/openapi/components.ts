@@ -79,7 +79,8 @@ function contentOf(id: string, root: JsonSchema, owner: string): string {
     const text = JSON.stringify(root.$defs?.[each] ?? null);
     for (const [, next = ''] of text.matchAll(/"\$ref":"#\/\$defs\/([^"]*)"/g)) reached.add(next);
 
-    // Adding the owner makes the content unique, so that no other operation shares this definition.
+    // Adding the owning operation to the content makes it unique, so that no other operation shares this
+    // definition.
     const isPrivate = isAnonymous(each) || text.includes('"$ref":"#"');
     content += isPrivate ? owner + text : text;
   }

@@ -63,7 +63,10 @@ it('says what to do about a schema without JSON Schema', () => {
   expect(() => openApi([Bare])).toThrow(/bare.a.input .* toStandardJsonSchema/);
 });
 
-/** The generator needs the JavaScript API of TypeScript 5, which another dev dependency has. */
+/**
+ * The client generator needs the JavaScript API of TypeScript 5, which is installed with another dev
+ * dependency.
+ */
 const generate = `
 import { readFileSync, writeFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';

@@ -72,7 +72,10 @@ export type OperationContext<Op extends Operation, Tables = AnyTables, Who = Use
   >;
 
 interface Lasting {
-  /** Aborted when the response has ended or the client has left, and for a stream when the service drains. */
+  /**
+   * Aborted when the response has ended or the client has disconnected. For a stream, it is also aborted when
+   * the service drains.
+   */
   readonly signal: AbortSignal;
 }
 
@@ -86,7 +89,10 @@ type Returned<Op extends Operation> = Op extends { readonly stream: object }
 
 type Awaitable<Value> = Value | Promise<Value>;
 
-/** For some operations, whether a user may call them. `params` are the segments of the path, as text. */
+/**
+ * Optional functions, by operation, that decide whether a user may call it. `params` are the path parameters,
+ * as text.
+ */
 export type Authorizers<A extends Api, Who> = {
   readonly [Name in keyof A['operations']]?: (
     user: OperationContext<A['operations'][Name], unknown, Who>['user'],

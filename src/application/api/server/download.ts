@@ -98,7 +98,8 @@ function open(
     body instanceof ReadableStream
       ? Readable.fromWeb(body as NodeStream, { objectMode: true, highWaterMark: 1 })
       : body;
-  // The reader gets the stream's errors. This listener keeps one from ending the process if nobody reads.
+  // The reader gets the stream's errors. This listener keeps an error from crashing the process if nothing
+  // reads the stream.
   if (stream instanceof Readable) stream.on('error', ignore);
 
   // A Node stream that is never read would keep its file open.

@@ -10,9 +10,15 @@ export interface OperationRequest {
   /** The request headers, with lower-case names. */
   readonly headers: IncomingHttpHeaders;
   readonly cookies: Readonly<Record<string, string | undefined>>;
-  /** Under service identity, the service that sent the request: `gateway` for a client's request. */
+  /**
+   * The service that sent the request, or `gateway` for a client's request. Set when services authenticate
+   * each other with mTLS certificates.
+   */
   readonly caller?: string | undefined;
-  /** The connection's addresses, as for `gateways.clientOf(request)`. A typed call over a link has none. */
+  /**
+   * The connection's addresses, as needed by `gateways.clientOf(request)`. A typed call over the binary link
+   * protocol has no addresses.
+   */
   readonly socket: {
     readonly remoteAddress: string | undefined;
     readonly localAddress?: string | undefined;
@@ -34,7 +40,7 @@ export type CookieOptions = {
     | SerializeOptions[Name]
     | undefined;
 } & {
-  /** A `Date`, or what its constructor takes. */
+  /** The expiry time: a `Date`, or a value that the `Date` constructor accepts. */
   readonly expires?: Date | number | string | undefined;
 };
 
@@ -72,7 +78,10 @@ export function operationRequestOf(method: string, { headers, socket }: Endpoint
 const reservedHeaders =
   /^(content-(length|type|encoding)|transfer-encoding|trailer|connection|x-holdfast-.*)$/;
 
-/** Collects the status and headers of a response. A mistake throws, which is a server error. */
+/**
+ * Collects the status and headers of a response. An invalid status or header throws, which results in a
+ * server error.
+ */
 export class ResponseBuilder implements OperationResponse {
   chosenStatus: number | undefined;
   /** The header values before conversion to text, for validation against the schema. */

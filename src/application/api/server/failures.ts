@@ -11,7 +11,7 @@ export const errorResponse = (status: number, error: ErrorEnvelope['error']): En
   body: { error },
 });
 
-/** An `ApiError`, or the error of a saga that was aborted by one. */
+/** Whether the error is an `ApiError`, or the error of a saga that an `ApiError` aborted. */
 export const isDeclaredApiFailure = (
   error: unknown,
 ): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> =>

@@ -10,7 +10,10 @@ const responseFields = [
   'responseBody',
 ];
 
-/** Fields that an application's own error may have too. They count only if they hold a response. */
+/**
+ * Fields that an application's own error may have too. They mark an upstream error only if they hold an HTTP
+ * response.
+ */
 const possibleResponseFields = ['response', 'res', 'raw', 'meta'];
 
 /** Headers that only a real HTTP response has. An application's error may have others, like Retry-After. */
@@ -20,8 +23,9 @@ const receivedHeader = /^(date|server|connection|content-length|transfer-encodin
 const sdkClassNames: ReadonlySet<string> = new Set(['PostmarkError']);
 
 /**
- * Wraps an error that reports another server's response, so that it is logged and becomes a 500. Its status
- * and message are about this service's own request, and may quote its credentials.
+ * Wraps an error that reports another server's response, so that it is logged and becomes a 500. Such an
+ * error's status and message describe this service's outgoing request, and may quote that request's
+ * credentials.
  */
 export function maskUpstreamError(error: unknown): unknown {
   const fields: Record<string, unknown> = Object(error);

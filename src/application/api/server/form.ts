@@ -56,7 +56,7 @@ function decode(bytes: Buffer): string {
   }
 }
 
-/** Unlike `URLSearchParams`, this refuses what it cannot decode. */
+/** Parses URL-encoded text. Unlike `URLSearchParams`, it rejects text that it cannot decode. */
 function parsePairs(text: string): Pairs {
   const pairs = text.split('&', limits.formPartsMax + 1);
   if (pairs.length > limits.formPartsMax) throw tooManyParts();

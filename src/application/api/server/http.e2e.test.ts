@@ -80,7 +80,7 @@ beforeAll(async () => {
   const own = serve(Own, { errorBody: ({ message }) => ({ detail: message }) });
   app = await startServices([serve(Plain), own], { env: { LOG_LEVEL: 'silent' } });
   for (const api of [Plain, Own]) {
-    // Only HTTP has a Date header.
+    // Wait until calls use the binary link protocol, whose responses, unlike HTTP's, have no Date header.
     const date = async () => (await app.client(api).put.response({ id: 0 })).headers.date;
     await vi.waitFor(async () => expect(await date()).toBeUndefined(), 20_000);
   }
@@ -242,7 +242,7 @@ const bodies = fc.oneof(
   fc.string(),
 );
 
-/** Requests for an operation of the document, of which many are invalid. */
+/** Generates requests for an operation of the OpenAPI document. Many of them are invalid. */
 function requestsOf(path, { parameters = [], requestBody }) {
   const values = fc.tuple(
     ...parameters.map((each) => (each.in === 'path' ? texts : fc.option(texts, { freq: 2 }))),

@@ -24,7 +24,7 @@ type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
 
 export interface ValidatedRequest {
   readonly input: unknown;
-  /** What identifies the request for an idempotency key, as JSON. */
+  /** The request data, as JSON, that is compared when two requests have the same idempotency key. */
   readonly sent: unknown;
   /** The declared cookies as sent. They distinguish anonymous callers that use the same idempotency key. */
   readonly sentCookies: unknown;
@@ -122,7 +122,9 @@ function validatingReader(
 
 type Texts = Readonly<Record<string, string | readonly string[] | undefined>>;
 
-/** The schema sees only the headers or cookies that it names, because every request has others too. */
+/**
+ * The schema sees only the headers or cookies that it names, because every request also has undeclared ones.
+ */
 function partReader(schema: Schema, ignoresCase: boolean) {
   const root = jsonSchemaOf(schema, 'input');
   const names =

@@ -146,7 +146,7 @@ export class InstanceNotifier {
     }
 
     for (const [key, instance] of added) {
-      // The instance is reported as ready whatever its real state, because a draining instance may still have
+      // The peer is reported as ready whatever its real state, because a draining instance may still have
       // watchers to notify.
       const only: Discovery = {
         watch(_service, listener) {
@@ -166,7 +166,10 @@ export class InstanceNotifier {
     }
   }
 
-  /** One request at a time goes to a peer, with all the topics that have come up meanwhile. */
+  /**
+   * Sends one request at a time to a peer. Each request carries all topics that were notified during the
+   * previous request.
+   */
   async #send(peer: Peer, topics: Iterable<string>): Promise<void> {
     const isBusy = peer.unsent !== undefined;
     peer.unsent ??= new Set();

@@ -103,7 +103,7 @@ export async function openService(
   }
 }
 
-/** Collects a service's parts. `close` closes them all, and then calls `stop`. */
+/** Collects a service's closable components. `close` closes them all, and then calls `stop`. */
 function partOwner(stop: () => unknown) {
   const closers: (() => unknown)[] = [];
 

@@ -217,7 +217,7 @@ class ServedOperation {
     const keyed = await this.#keyedRequest(admitted, added);
     const store = must(this.#parts.store, 'a store of idempotency keys');
     const { notifications, release } = this.#parts.notifier.held();
-    // Middleware may have its own member named `once`.
+    // If middleware has added a context member named `once`, it takes precedence over the built-in `once`.
     const work = ({ once, ...own }: IdempotentHandlerContext): Promise<EndpointResponse> =>
       run({ ...own, once: Object(added).once ?? once, notifications });
 

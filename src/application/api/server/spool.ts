@@ -9,7 +9,9 @@ export interface SpooledFile {
   /** The name of the form's field. */
   readonly field: string;
   readonly file: File;
-  /** The hash of the content. It stands for the file when requests with an idempotency key are compared. */
+  /**
+   * The hash of the content. It represents the file when requests with the same idempotency key are compared.
+   */
   readonly sha256: string;
 }
 

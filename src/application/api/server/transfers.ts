@@ -21,7 +21,10 @@ export interface StreamOrFileHandlerResult extends Partial<EndpointResponse> {
 /** Runs the handlers whose request or response is not one JSON value. */
 export class StreamOrFileHandlerRunner {
   readonly #context: ServiceContext;
-  /** The streams that a drain ends at once: those that can be resumed, and feeds. */
+  /**
+   * The streams that a drain ends at once: those that can be resumed, and those that wait indefinitely for
+   * notifications (feeds).
+   */
   readonly #streams = new Set<AbortController>();
   /** The cleanup that `close` waits for: generators that are ending, and deletions of temporary files. */
   readonly #ending = new Set<Promise<unknown>>();

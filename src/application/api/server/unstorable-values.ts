@@ -29,7 +29,7 @@ export class UnstorableValueMapper {
     if (isUnstorableValue(error)) this.#rolledBack.add(error);
   }
 
-  /** Throws `out_of_range` for an error that `note` has recorded, and any other error as it is. */
+  /** Throws `out_of_range` for an error that `note` has recorded, and rethrows any other error unchanged. */
   rethrow(error: unknown): never {
     if (!this.#rolledBack.has(error as Error)) throw error;
 

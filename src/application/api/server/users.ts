@@ -23,8 +23,9 @@ export interface RequestAuthenticator {
 export type AuthenticateCallback = (request: OperationRequest, binding: Binding) => unknown;
 
 /**
- * Identifies the user of a request. A service with the cluster key may name the user in a header. Otherwise
- * the service's `authenticate` decides or, if it has none, the identity that the gateway has signed.
+ * Identifies the user of a request. A calling service with the cluster key may name the user in a header.
+ * Otherwise the user comes from this service's `authenticate` or, without that function, from the identity
+ * that the gateway has signed.
  */
 export async function openRequestAuthenticator(
   service: string,
@@ -112,10 +113,10 @@ export function unauthenticatedResponse(api: Api, { isOwn }: RequestAuthenticato
 }
 
 /**
- * Guards against cross-site request forgery. Throws `permission_denied` for a write from a page of another
- * origin if the browser has added credentials by itself. With a session cookie in the contract, a write
- * without the cookie is refused too, because it could sign the user in. So is every form, because a browser
- * sends forms without a preflight.
+ * Guards against cross-site request forgery. Throws `permission_denied` for a cross-origin write to which the
+ * browser has added credentials automatically. If the contract has a session cookie, a cross-origin write
+ * without the cookie is refused too, because it could sign the user in. Every cross-origin form is also
+ * refused, because a browser sends forms without a preflight.
  */
 export function refuseCrossSiteRequest(
   api: Api,

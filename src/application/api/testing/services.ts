@@ -151,7 +151,7 @@ export class TestServices {
     this.#aheadMs += byMs;
   }
 
-  /** Resolves when every job and schedule that is due has succeeded, or has failed and is due no longer. */
+  /** Resolves when every due job and scheduled run has either succeeded, or failed and is no longer due. */
   async runJobs(timeoutMs = 10_000): Promise<void> {
     const { clock } = this.#host;
     const startMs = clock.wallMs();

@@ -23,7 +23,8 @@ afterAll(async () => {
 });
 
 describe.each(transactionalHandlerKinds)('%s', (way) => {
-  // A savepoint must not come before the lock of an exclusive transaction, which its rollback would release.
+  // A savepoint must not precede the lock of an exclusive transaction, because rolling back to the savepoint
+  // would release the lock.
   const openings = way === 'exclusive' ? ['SHOW role'] : ['SHOW role', 'SAVEPOINT part'];
 
   it.each(openings)('sees what was committed while it waited for LOCK TABLE after %s', async (opening) => {

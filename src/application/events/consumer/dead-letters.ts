@@ -12,7 +12,8 @@ export async function consumerStatus(
   { database }: ServiceContext,
 ): Promise<ConsumerStatus> {
   const tables = eventTables(database);
-  // The cursor is read before the parked events are counted, so no event is missed between the two reads.
+  // The cursor is read before the parked events (those stored for a later retry) are counted, so no event is
+  // missed between the two reads.
   const { position, lost } = await tables
     .selectFrom('holdfast_event_cursors')
     .select(({ fn }) => [fn.min('position').as('position'), fn.max('lost').as('lost')])
@@ -37,7 +38,10 @@ export async function consumerStatus(
   return { name: consumer, source, position, lost, ...counts, deadLetters };
 }
 
-/** Retries or discards one dead letter of a service, or up to a batch of all. Returns how many. */
+/**
+ * Retries or discards one of a service's dead letters, or all of them up to the batch size. Returns how many
+ * it changed.
+ */
 export function resolveDeadLetters(
   service: string,
   action: 'retry' | 'skip',
@@ -48,7 +52,7 @@ export function resolveDeadLetters(
   return inEventTransaction(context.database, async (tx) => {
     const dead = tx.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, state: 'dead' }));
     const chosen = id === 'all' ? dead : dead.where('id', '=', id);
-    // Changing the cursors' versions locks the partitions, and aborts any worker that is about to park an
+    // Changing the cursors' versions locks the partitions, and aborts any worker that is about to queue an
     // event behind these dead letters.
     await tx
       .updateTable('holdfast_event_cursors')

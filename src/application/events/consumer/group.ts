@@ -12,9 +12,9 @@ import { PartitionWorker, type PartitionWorkerDependencies } from './worker.ts';
 type Membership = Pick<EventTableSchema['holdfast_event_members'], 'consumer' | 'member'>;
 
 /**
- * Shares the partitions of a service's consumers among its instances. Each instance renews a membership row,
- * and derives the same assignment from the unexpired rows. Safety comes from the cursor's version, not from
- * the assignment.
+ * Distributes the partitions of a service's consumers among its instances. Each instance renews a membership
+ * row, and derives the same assignment from the unexpired rows. Safety does not depend on the assignment,
+ * because the cursor's version acts as a fencing token.
  */
 export class ConsumerGroup implements Drainable {
   readonly #plans: readonly ResolvedConsumerConfig[];

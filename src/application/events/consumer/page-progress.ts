@@ -13,7 +13,10 @@ export class PageCursorAdvancer {
   /** The cursor as it was last written, by a transaction that may still roll back. */
   #written: CursorRow;
   #remaining: readonly StoredEvent[];
-  /** The keys that have a parked event. Their later events are parked behind it. */
+  /**
+   * The keys that have a parked event, meaning one stored for a later retry. Later events with these keys are
+   * queued behind it.
+   */
   #blockedKeys = new Set<string>();
 
   static async start(

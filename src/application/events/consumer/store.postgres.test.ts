@@ -10,7 +10,7 @@ import { PartitionStore } from './store.ts';
 const Ticked = defineEvent('clock.ticked', z.number(), () => 'one');
 afterEach(() => vi.restoreAllMocks());
 
-/** Starts a consumer whose first event is parked for a minute. */
+/** Starts a consumer whose first event has failed and waits a minute for its retry. */
 async function startParked() {
   let attempts = 0;
   const handle = async ({ payload: n }, { tx }) => {
@@ -44,7 +44,10 @@ async function startParked() {
   return { database, publish, parked, seen };
 }
 
-/** Before the next call of `method`, another worker releases the first event. A failover then loses that. */
+/**
+ * Before the next call of `method`, another worker removes the first event from the retry queue. A simulated
+ * failover then undoes that removal.
+ */
 function loseReleaseAround(method, { database, parked }) {
   const read = PartitionStore.prototype[method];
   const change = (step, work) =>

@@ -70,8 +70,9 @@ export class PartitionStore {
   ): Promise<CursorRow> {
     const row = { ...from, ...changes };
     const { service, consumer, part, parts, source, stream, position, mark, lost } = row;
-    // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
-    // A row that a restore has removed is inserted with version -1, and so is stale too.
+    // This is an upsert, because an UPDATE would scan this small table, and so conflict with every other
+    // serializable consumer. If a database restore has removed the row, it is inserted with version -1, and
+    // so counts as stale too.
     const { rows } = await sql<{ version: number }>`INSERT INTO holdfast_event_cursors
       (service, consumer, part, parts, source, stream, position, version, mark, lost)
       VALUES (${service}, ${consumer}, ${part}, ${parts}, ${source}, ${stream}, ${position}, -1,
@@ -123,7 +124,9 @@ export class PartitionStore {
     await tx.insertInto('holdfast_event_parked').values(rows).execute();
   }
 
-  /** Finds the key whose retry is the most overdue, and returns its first parked events. */
+  /**
+   * Finds the key whose retry is the most overdue, and returns the first events in that key's retry queue.
+   */
   due(at: CursorRow, nowMs: number, countMax: number): Promise<ParkedEvent[]> {
     return this.#readAt(at, async (tx) => {
       const due = this.#parked(tx).select(['key', 'attempts']).where('due', '<=', nowMs);

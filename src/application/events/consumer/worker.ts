@@ -147,7 +147,10 @@ export class PartitionWorker {
     progress.block(event.key);
   }
 
-  /** Retries the parked events that are due, for a bounded time so that failing keys cannot starve others. */
+  /**
+   * Retries the failed events whose retry is due, for a bounded time so that failing keys cannot starve other
+   * keys.
+   */
   async #retryDue(given: PartitionCursor, signal: AbortSignal): Promise<PartitionCursor> {
     const endMs = this.#nowMs() + limits.batchMs;
     let cursor = given;
@@ -162,7 +165,7 @@ export class PartitionWorker {
     return cursor;
   }
 
-  /** Delivers the parked events of one key again. */
+  /** Redelivers the events of one key that were stored for a retry. */
   async #retry(row: CursorRow, parked: readonly ParkedEvent[]): Promise<void> {
     const store = this.#store;
     const events = parked.map(({ event }) => event);

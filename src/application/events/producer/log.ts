@@ -20,7 +20,10 @@ export class EventLog {
   head = 0;
   trimmed = 0;
   mark = '';
-  /** The highest stamp seen (see `Mark`). The database may have lost that stamp since. */
+  /**
+   * The highest stamp seen, where a stamp is the time at which an event got its position (see `Mark`). A
+   * restore or a failover may since have removed it from the database.
+   */
   #stampMax = 0;
   readonly #service: string;
   readonly #context: ServiceContext;
@@ -71,7 +74,8 @@ export class EventLog {
         WHERE service = ${service} RETURNING head, stamped, stamp`;
       const locked = (await lock.execute(tx)).rows[0] ?? noLog(service);
 
-      // The random part makes stamps unique after a restore, even when they are ahead of the clock.
+      // The random part keeps these timestamps unique after a database restore, even when they are ahead of
+      // the clock.
       const least = Math.max(Math.floor(clock.wallMs()) * 1_000, locked.stamp + 1, this.#stampMax + 1);
       const stamp = least + (random.u32() % 1_000);
 
@@ -99,7 +103,10 @@ export class EventLog {
     return { before, rows, mark: this.mark, isFull: rows.length === limits.batchMax };
   }
 
-  /** Returns a consumer's page without a query, if the batch begins where the consumer is and is complete. */
+  /**
+   * Builds a consumer's page of events from the batch without a query, if the batch begins at the consumer's
+   * position and is complete.
+   */
   pageOf(
     { before, rows, mark }: SequencedEventBatch,
     { stream, after, names, part, parts, ...pull }: EventsRequest,
@@ -142,7 +149,8 @@ export class EventLog {
   }
 
   /**
-   * Advances the head to the position of a consumer that is ahead and has no mark to show where it diverged.
+   * Advances the log's head to the position of a consumer that is ahead of it, and that sent no `Mark` to
+   * show where its history diverged.
    */
   async skipTo(position: number): Promise<boolean> {
     const { numUpdatedRows } = await this.#tables

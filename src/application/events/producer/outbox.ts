@@ -7,7 +7,10 @@ import { bookkeeping, type Outbox } from '../../../storage/database/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
 
-/** A batch travels as one JSON array, which costs far less than parameters. `key` is an element's index. */
+/**
+ * A batch is sent as one JSON array, which is much cheaper than separate SQL parameters. `key` is an
+ * element's index.
+ */
 const elementsOf = {
   sqlite: (json: string) => sql`json_each(${json})`,
   postgresql: (json: string) => sql`jsonb_array_elements(${json}) WITH ORDINALITY AS elements (value, key)`,
@@ -29,7 +32,8 @@ export function outboxWriter(
 
     for (let start = 0; start < payloads.length; start += limits.batchMax) {
       const rows = [];
-      // An id is random, because a restore or a failover repeats anything that the database counts.
+      // Event ids are random, because a database counter would repeat its values after a restore or a
+      // failover.
       const prefix = Buffer.from(random.bytes(12)).toString('hex');
       for (const given of payloads.slice(start, start + limits.batchMax)) {
         const { key, payload } = await encode(type, given);

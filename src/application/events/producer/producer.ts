@@ -8,7 +8,7 @@ import { outboxWriter } from './outbox.ts';
 import { ConsumerPositions } from './readers.ts';
 
 interface Waiter {
-  /** The state of the log that the consumer has caught up with. */
+  /** Identifies the history of the log that the consumer has caught up with (see `Mark`). */
   readonly mark: string;
   readonly head: number;
   end(batch?: SequencedEventBatch): void;
@@ -28,7 +28,10 @@ export class EventProducer {
   /** Whether another instance has reported a commit since the log was last read. */
   #isSignalled = false;
   #wake: (() => void) | undefined;
-  /** The last time that polling found events which no local commit or signal had announced. */
+  /**
+   * The last time that polling found events which neither a local commit nor another instance's notification
+   * had announced.
+   */
   #activeAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
@@ -87,8 +90,8 @@ export class EventProducer {
       }
 
       const page = await log.read(pull, after, head);
-      // A failover between reading the mark and reading the page would make the two inconsistent, so the mark
-      // is checked again.
+      // The mark identifies the log's history. A failover between reading the mark and reading the page would
+      // make the two inconsistent, so the mark is checked again.
       const isNews = page.next !== pull.after || mark !== pull.mark;
       if (!isNews || (await log.has(mark))) {
         return { stream, mark, lost, missed: pull.stream === stream ? after - start : 0, ...page };
@@ -176,7 +179,10 @@ export class EventProducer {
     });
   }
 
-  /** One loop serves all waiters. It wakes on a local commit or a signal, and polls for other commits. */
+  /**
+   * One loop serves all waiting consumers. It wakes on a local commit or on another instance's notification,
+   * and polls for unannounced commits.
+   */
   async #watch(): Promise<void> {
     const log = this.#log;
     const {

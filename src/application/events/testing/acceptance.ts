@@ -78,7 +78,7 @@ async function operate(service: string, action: string, id: unknown): Promise<nu
   return (await fetch(`${shop.address(service)}/_holdfast/events/${action}`, init)).status;
 }
 
-/** Tests the guarantees of events on a database engine. */
+/** Tests the guarantees of events on the given database (SQLite or PostgreSQL). */
 export function defineEventAcceptanceTests(database: () => Promise<TestPlace>): void {
   const test = (name: string, run: () => Promise<void>): void =>
     it(name, { timeout: 60_000 }, () => {

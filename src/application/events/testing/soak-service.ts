@@ -16,7 +16,7 @@ interface Order {
   readonly holdMs?: number;
 }
 
-/** Each key's counter commits with its events, so it says which events must arrive. */
+/** Each key's counter commits together with its events, so the counter shows which events must arrive. */
 const source = defineService({
   name: 'source',
   database: { migrations: ['CREATE TABLE counters (key TEXT PRIMARY KEY, n INTEGER)'] },

@@ -18,7 +18,7 @@ import {
 const hourMs = 3_600_000;
 const fail = () => Promise.reject(new Error('down'));
 
-/** Tests the guarantees of jobs on a database engine. */
+/** Tests the guarantees of jobs on the given database (SQLite or PostgreSQL). */
 export function defineJobAcceptanceTests(database): void {
   const start = (job, instances) =>
     startJobService(database, { jobs: { work: { on: IntegerTestJob, ...job } } }, instances);

@@ -16,7 +16,10 @@ import {
 const hourMs = 3_600_000;
 const change = (shop, values) => shop.db().updateTable('holdfast_jobs').set(values).execute();
 
-/** Tests how jobs recover from requeueing, slow queues and database outages on a database engine. */
+/**
+ * Tests how jobs recover from requeueing, slow queues and database outages on the given database (SQLite or
+ * PostgreSQL).
+ */
 export function defineJobRecoveryTests(database): void {
   const start = (job, others) =>
     startJobService(database, { jobs: { work: { on: IntegerTestJob, ...job }, ...others } });

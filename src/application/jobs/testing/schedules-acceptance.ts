@@ -5,7 +5,7 @@ const hourMs = 3_600_000;
 const handle = ({ dueAtMs }, context) => recordJobPayloadHandler({ payload: dueAtMs }, context);
 const hourly = (more) => ({ schedules: { tick: { cron: '0 * * * *', handle, ...more } } });
 
-/** Tests the guarantees of schedules on a database engine. */
+/** Tests the guarantees of schedules on the given database (SQLite or PostgreSQL). */
 export function defineScheduleAcceptanceTests(database): void {
   /**
    * Starts at half past the hour, with nothing due. `hours` returns the due times that have run, in hours.

@@ -22,7 +22,7 @@ export interface JobClaimRequest {
 
 export interface JobClaimResult {
   readonly jobs: readonly ClaimedJob[];
-  /** Whether another claim may find more at once. */
+  /** Whether claiming again right away may find more jobs. */
   readonly hasMore: boolean;
   readonly lastGroup?: string | undefined;
   /** If the rate limit is reached: when it allows the next start. */

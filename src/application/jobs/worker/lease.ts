@@ -1,8 +1,8 @@
 /**
- * Each instance has one row, which is the lease of all the jobs that it runs, so a heartbeat costs the same
- * for any number of them. No clocks are compared. The holder gives up `leaseMs` after it sent its last
- * successful heartbeat, and others take over only after they have seen the row unchanged for longer than
- * that.
+ * Each instance has one row, which is the lease on all the jobs that it runs, so a heartbeat costs the same
+ * for any number of jobs. No clocks are compared. The holder stops its jobs `leaseMs` after it sent its last
+ * successful heartbeat, and other instances take over only after they have seen the row unchanged for longer
+ * than that.
  */
 import type { Timer } from '../../../foundation/host/index.ts';
 import { BackgroundPoller } from '../../background/index.ts';
@@ -89,7 +89,7 @@ export class InstanceLease {
   }
 }
 
-/** Takes jobs away from the members whose heartbeat has stopped. */
+/** Takes over the jobs of worker instances whose heartbeat has stopped. */
 export class LeaseTakeover {
   readonly #store: JobStore;
   readonly #context: ServiceContext;
@@ -103,8 +103,8 @@ export class LeaseTakeover {
   }
 
   /**
-   * Records a database outage. If a member's heartbeat stops during it, the member's jobs are not counted as
-   * interrupted.
+   * Records a database outage. If a worker instance's heartbeat stops during the outage, that instance's jobs
+   * are not counted as interrupted.
    */
   excuse(): void {
     this.#excusedUntilMs = this.#context.host.clock.nowMs() + limits.outageMs;

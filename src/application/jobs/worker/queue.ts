@@ -105,13 +105,14 @@ export class JobQueue {
 
     const owner = shouldClaim ? await lease.acquire() : undefined;
 
-    // The hints are reset first, so that a commit during the round is not missed.
+    // The cached flags, such as `hasReady`, are reset first, so that a job committed during the round is not
+    // missed.
     if (shouldClaim) this.hasReady = false;
     if (isDue) this.dueMs = Number.POSITIVE_INFINITY;
 
     const promoteAndClaim = async (query: RunSql): Promise<RoundResult> => {
-      // Due jobs are moved from `delayed` to `ready` even if no slot is free, so that priorities and groups
-      // apply as soon as one is.
+      // Due jobs are moved from `delayed` to `ready` even if no concurrency slot is free, so that priorities
+      // and groups apply as soon as a slot frees up.
       const nextDueMs = isDue ? await promoteDueJobs(store, query, plan.name, wallMs()) : Infinity;
       if (owner === undefined) return { nextDueMs, claimed: undefined };
 

@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
 
-/** A sliding window of job starts. A start counts until the end of its time slot has left the window. */
+/** A sliding window of job starts. A start counts until the end of its time bucket has left the window. */
 export class JobRateWindow {
   readonly #rate: { readonly count: number; readonly perMs: number };
   readonly #nowMs: number;
-  /** The end of each slot, and its count. */
+  /** Maps the end time of each bucket to its number of job starts. */
   readonly #slots: Map<number, number>;
 
   constructor(rate: { readonly count: number; readonly perMs: number }, stored: string, nowMs: number) {
@@ -18,7 +18,7 @@ export class JobRateWindow {
     return [...this.#slots.values()].reduce((left, count) => left - count, this.#rate.count);
   }
 
-  /** When the oldest slot leaves the window. */
+  /** When the oldest time bucket leaves the window. */
   get freedAtMs(): number {
     return Math.min(...this.#slots.keys()) + this.#rate.perMs;
   }

@@ -14,7 +14,10 @@ export interface QueuePollSnapshot {
   readonly contested: ReadonlySet<string>;
 }
 
-/** Reads all that an instance polls for. It is the only statement that an idle worker sends. */
+/**
+ * Reads all the state that an instance polls, in one statement. It is the only statement that an idle worker
+ * sends.
+ */
 export async function readQueuePollSnapshot(
   store: JobStore,
   names: readonly string[],

@@ -123,7 +123,7 @@ export class JobTransactionRunner {
     return next?.owner === last.owner && this.#shares(last) && this.#shares(next);
   }
 
-  /** Sizes each queue's window to the number of attempts that keeps all transactions busy for one batch. */
+  /** Sets how many jobs each queue prefetches: enough to keep all transactions busy for one batch. */
   #resizeWindows(batch: readonly JobAttempt[], durationMs: number): void {
     const singleCount = Math.ceil(limits.batchMs / Math.max(1, durationMs));
 

@@ -1,4 +1,6 @@
-/** Events and effects of leader discovery. `Token` identifies a request of the driver. */
+/**
+ * Events and effects of the leader discovery state machine. `Token` is the caller's identifier for a request.
+ */
 
 /** @internal */
 export type LeaderEvent<Token> =
@@ -24,7 +26,10 @@ export type CheckResult = 'leads' | 'follows' | 'gone' | 'silent';
 
 /** @internal */
 export type LeaderEffect<Token> =
-  /** Sends a request, aborting any attempt at another replica. Its idempotency key makes it execute once. */
+  /**
+   * Sends a request, aborting any attempt at another replica. The request's idempotency key ensures that it
+   * executes only once.
+   */
   | { readonly type: 'send'; readonly request: Token; readonly replica: string }
   /** Checks whether a replica is the leader. */
   | { readonly type: 'check'; readonly replica: string }

@@ -111,7 +111,8 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   }
 
   /**
-   * Requests in flight to the old leader may still complete, so they stay there until a new leader is known.
+   * Requests in flight to the old leader may still complete, so they are not aborted until a new leader is
+   * known.
    */
   #lose(): Effects<Token> {
     const replica = this.#leader as string;

@@ -5,7 +5,10 @@ import { callerOf, clusterTls, operatorIdentity } from '../../../foundation/tls/
 /** Names of services. `'*'` stands for every service. The service itself and the operator need no entry. */
 export type AllowedCallers = readonly string[];
 
-/** The other services that may use each part of a service. It applies only under service identity. */
+/**
+ * The other services that may use each part of a service. It applies only when services authenticate each
+ * other with mTLS certificates (service identity).
+ */
 export interface Allowed {
   /** The services that may call on behalf of a user. The default is none. */
   readonly users?: AllowedCallers | undefined;
@@ -46,7 +49,7 @@ export function callerCheck(callers?: AllowedCallers, list = 'the callers of thi
   };
 }
 
-/** The gateway's coordinator is a thread of the gateway, so it has the gateway's certificate. */
+/** The gateway's transaction coordinator is a thread of the gateway, so it has the gateway's certificate. */
 const mayActAs = (identity: string, service: string): boolean =>
   [service, operatorIdentity].includes(identity) ||
   (identity === 'gateway' && service === 'gateway-coordinator');

@@ -9,8 +9,8 @@ import { refuseCrossSite } from './cross-site.ts';
 
 /**
  * Guards internal endpoints, as a route's `onRequest` hook: `app.put('/internal', { onRequest: requireKey },
- * ...)`. Without a cluster key all requests pass except cross-origin browser requests. Under service
- * identity, the caller must also be one of `callers`.
+ * ...)`. Without a cluster key all requests pass except cross-origin browser requests. When services
+ * authenticate each other with mTLS certificates, the caller must also be one of `callers`.
  */
 export function clusterKeyGuard(
   clusterKey: string | undefined,
@@ -41,7 +41,7 @@ export function hasMetricsToken(headers: IncomingHttpHeaders, token: string | un
   return token !== undefined && timingSafeEqual(digest(bearerOf(headers) ?? ''), digest(token));
 }
 
-/** Guards the metrics. A scraper sends the metrics token, or the key, as `Authorization: Bearer`. */
+/** Guards the metrics. A scraper sends the metrics token, or the cluster key, as `Authorization: Bearer`. */
 export function metricsScraperGuard({
   clusterKey,
   metricsToken,
@@ -57,8 +57,8 @@ export function metricsScraperGuard({
 }
 
 /**
- * Whether a request, over HTTP or gRPC, brings the cluster key. Without one every request passes. The
- * comparison takes constant time.
+ * Whether a request, over HTTP or gRPC, carries the cluster key. If no key is configured, every request
+ * passes. The comparison takes constant time.
  */
 export function keyCheck(clusterKey: string | undefined): (headers: IncomingHttpHeaders) => boolean {
   if (clusterKey === undefined) return () => true;

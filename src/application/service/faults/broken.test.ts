@@ -14,7 +14,7 @@ async function start(how: string): Promise<void> {
   const definition = defineService({
     name: 'broken',
     http(app, { env }) {
-      // A service may compare the name, so a deprecated one reaches it unchanged.
+      // A service may compare the bug's name, so a deprecated name must reach it unchanged.
       expect(env.broken).toBe(how);
       app.get('/count', () => ({ count: written.length }));
       app.post('/items', ({ body }) => {

@@ -21,7 +21,8 @@ interface KeptResponse {
 
 /**
  * Injects one of the platform's deliberate bugs (`holdfast up --break`) in front of a service's handlers.
- * Requests with the cluster key are spared, so that a drill finds this bug and not its consequences.
+ * Requests with the cluster key are unaffected, so that a fault-injection test finds this bug and not its
+ * side effects.
  */
 export function injectDeliberateServiceBug(
   app: FastifyInstance,
@@ -33,8 +34,8 @@ export function injectDeliberateServiceBug(
   if (bug === undefined) return;
   const isWrite = how !== 'stale-read';
   /**
-   * The recorded responses that the bugs replay: the first one to each read, or the last one to each kind of
-   * write.
+   * The recorded responses that the bugs replay: the first response to each read, or the last response to
+   * each kind of write.
    */
   const kept = new Map<string, KeptResponse>();
   let count = 0;

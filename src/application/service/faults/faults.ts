@@ -6,9 +6,9 @@ import { internalPrefix } from '../lifecycle/health.ts';
 const faultsPath = `${internalPrefix}faults`;
 
 /**
- * The routes of fault drills: GET lists the faults, POST injects one (201 with its id), and DELETE heals one
- * (`?id=`) or all. They are internal, are refused where faults are not allowed, and work during a pause
- * fault.
+ * Adds the fault-injection routes: GET lists the faults, POST injects a fault (201 with its id), and DELETE
+ * heals one fault (`?id=`) or all. The routes are internal, are refused unless fault injection is enabled,
+ * and work during a pause fault.
  */
 export function addFaultRoutes(
   app: FastifyInstance,
@@ -36,8 +36,8 @@ export function addFaultRoutes(
 }
 
 /**
- * Holds work back while a `pause` fault is injected. The work is bounded, because all of it has passed
- * admission and is dropped when its caller disconnects.
+ * Holds work back while a `pause` fault is injected. The backlog is bounded, because every item has passed
+ * admission control and is dropped when its caller disconnects.
  */
 export class PauseFaultGate {
   readonly #faults: Faults;

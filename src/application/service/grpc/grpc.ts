@@ -123,7 +123,10 @@ export class GrpcTransport {
     if (this.#isClosing) this.#closeAfterFirst(session);
   }
 
-  /** Lets a connection that was accepted before the port closed make its first call, then closes it. */
+  /**
+   * Lets a connection that was accepted before the port closed make its first call, then closes that
+   * connection.
+   */
   #closeAfterFirst(session: ServerHttp2Session): void {
     const { host, limits } = this.#options;
     const close = (): void => {

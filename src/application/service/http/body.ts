@@ -8,9 +8,9 @@ import { decompressBody } from './compression.ts';
 type Done = (error: Error | null, body?: unknown) => void;
 
 /**
- * Reads every body as JSON, whatever its Content-Type says, for every method that may carry one (GET
- * and DELETE may, HEAD and TRACE not). No body is `undefined`. Keys that could reach a prototype are
- * refused.
+ * Reads every body as JSON, whatever its Content-Type says, for every method that may carry a body (GET and
+ * DELETE may, HEAD and TRACE may not). A missing body is `undefined`. Keys that could cause prototype
+ * pollution are refused.
  */
 export function readBodiesAsJson(app: FastifyInstance): void {
   app.addHttpMethod('GET', { hasBody: true, overrideExisting: true });
@@ -69,7 +69,7 @@ function addParser(
 ): void {
   app.addContentTypeParser(type, (request, payload, done: Done) => {
     peekBody(payload, request.routeOptions.bodyLimit, (sent) => {
-      // A hook that has replaced the stream has decompressed it already.
+      // If a hook has replaced the request stream, it has already decompressed the body.
       const body = sent instanceof Error || payload !== request.raw ? sent : decompressBody(request, sent);
       if (body instanceof Error) done(body);
       else parse(request, body, done);
@@ -93,7 +93,7 @@ function peekBody(stream: IncomingMessage, bytesMax: number, done: (body: Buffer
     stream.off('readable', onReadable).off('end', finish).off('error', finish);
     if (error !== undefined) {
       error.statusCode ??= 400;
-      // Discards the rest, so that the sender gets to read the response.
+      // Discards the rest of the body, so that the sender can read the response.
       stream.on('data', () => {});
       done(error);
       return;

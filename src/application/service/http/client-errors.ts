@@ -9,7 +9,7 @@ import type { ServiceLimits } from '../limits.ts';
 interface ParseError extends Error {
   readonly code?: string | undefined;
   readonly reason?: string | undefined;
-  /** The bytes the parser was given last, and how many of them it took. */
+  /** The last chunk that the parser was given, and how many of its bytes were parsed. */
   readonly rawPacket?: unknown;
   readonly bytesParsed?: unknown;
 }

@@ -32,7 +32,7 @@ export function decompressBody(request: FastifyRequest, body: Buffer): Buffer | 
  */
 const fastBrotli = { params: { [zlib.constants.BROTLI_PARAM_QUALITY]: 4 } };
 
-/** In order of preference, where the client has none. */
+/** The encoders, in the order of preference that applies if the client states no preference. */
 const encoders: Readonly<Record<string, (body: string | Buffer) => Promise<Buffer>>> = {
   zstd: (body) => promisify(zlib.zstdCompress)(body),
   br: (body) => promisify(zlib.brotliCompress)(body, fastBrotli),

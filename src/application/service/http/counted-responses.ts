@@ -66,7 +66,8 @@ export function connectionAwareResponseClass(
   Response.prototype.writeHead = override as typeof Response.prototype.writeHead;
   const end = ServerResponse.prototype.end as End;
   const timed: End = function (this: http.ServerResponse, ...args) {
-    // Read before the write, because the client may act on the response before this process runs again.
+    // The clock is read before the write, because the client may act on the response before this process runs
+    // again.
     const atMs = clock.nowMs();
     end.apply(this, args);
     if (this.writableLength === 0) recordResponseSent(this, atMs);

@@ -5,7 +5,10 @@ import { currentContext } from '../../../network/calls/index.ts';
 import { isPortRefused } from '../testing/raw-connection.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
 
-/** Both paths serve `PUT /notes/:id`, and say which one did. The note `held` waits in `held`. */
+/**
+ * Starts a service in which both the fast path and Fastify serve `PUT /notes/:id`, and each response says
+ * which did. The response for the id `held` is deferred in the array `held`.
+ */
 async function start(limits = {}) {
   const held = [];
   const handle = ({ params: { id }, body }, reply) => {

@@ -11,9 +11,9 @@ import { httpDateHeaderLine, rawRequestParser, responseStatusLines } from './raw
 const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
 
 /**
- * A fast path that serves a few busy routes straight from the socket, for ordinary requests that have arrived
- * whole. At the first request of another kind, the connection is handed to node:http, which handles all
- * timeouts and protocol errors.
+ * A fast path that serves a few busy routes straight from the socket, for simple, well-formed requests that
+ * have arrived whole. At the first request that does not qualify, the connection is handed to node:http,
+ * which handles all timeouts and protocol errors.
  */
 export class DirectRoutes {
   readonly #options: ProtocolServerContext;
@@ -56,7 +56,7 @@ export class DirectRoutes {
     // `close` follows an error.
     socket.on('error', () => {});
     socket.on('data', take).on('end', end).on('timeout', closeIfIdle).resume();
-    // As in node:http, the timeout is a second longer than the one that is advertised.
+    // As in node:http, the idle timeout is a second longer than the Keep-Alive header advertises.
     socket.setTimeout(this.#options.limits.keepAliveTimeoutMs + 1_000);
     take(first);
   }

@@ -89,7 +89,8 @@ describe('pause faults', () => {
     await connection.send('GET', '/health').answer();
     await pause();
     connection.send('GET', '/run/gone');
-    // This round trip ensures that the request is admitted before the probes can take its slot.
+    // This round trip ensures that the request is admitted before the polling requests below can take its
+    // concurrency slot.
     await ask('/health');
     await expect.poll(probe).toBe(503);
     connection.close();

@@ -62,7 +62,10 @@ export function createFastifyApp(options: HttpOptions): FastifyInstance {
   return app;
 }
 
-/** Requests are counted by the template of their route, also those that one of its hooks rejects. */
+/**
+ * Records each request's route template for the metrics, even if one of the route's hooks rejects the
+ * request.
+ */
 function noteRoutes(app: FastifyInstance): void {
   app.addHook('onRoute', (route) => {
     const { url, onRequest = [] } = route;

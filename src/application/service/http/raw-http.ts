@@ -1,4 +1,5 @@
-// HTTP/1.1 for the paths that bypass node:http. They take only ordinary requests and leave the rest to it.
+// HTTP/1.1 parsing for the fast paths that bypass node:http. They handle only simple, well-formed requests,
+// and leave all other requests to node:http.
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { addresseeHeader, mustEchoTargetServiceHeader } from '../../../network/calls/serving/index.ts';
@@ -14,7 +15,7 @@ export interface RawRequest {
   readonly body: Buffer;
 }
 
-/** Returns a parser. Its result is undefined unless the bytes are exactly one ordinary request. */
+/** Returns a parser. Its result is undefined unless the bytes are exactly one simple, well-formed request. */
 export function rawRequestParser(limits: ServiceLimits): (bytes: Buffer) => RawRequest | undefined {
   const headBytesMax = Math.min(http1Limits.headBytesMax, limits.headBytesMax);
   const fieldsMax = Math.min(http1Limits.fieldsMax, limits.headersMax);

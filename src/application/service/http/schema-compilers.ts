@@ -25,7 +25,7 @@ export function markCompilersAsDefault(app: FastifyInstance): void {
 function lazily(name: string): (...args: unknown[]) => unknown {
   let factory: ((...args: unknown[]) => unknown) | undefined;
   return (...args) => {
-    // They are Fastify's dependencies, so they are resolved from there.
+    // The compiler packages are Fastify's dependencies, so they are resolved from Fastify's folder.
     factory ??= createRequire(createRequire(import.meta.url).resolve('fastify'))(name)();
     return factory?.(...args);
   };

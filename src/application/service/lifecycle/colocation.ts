@@ -13,7 +13,7 @@ export interface NotificationRelay {
 
 /** @internal What a service gets from a process that it shares with other services. */
 export interface Colocation {
-  /** Whether the service opens a port of the system. It takes local connections in any case. */
+  /** Whether the service listens on a TCP port. It accepts in-process connections either way. */
   readonly hasPort: boolean;
   readonly connections: ProcessConnections;
   readonly notificationRelay?: NotificationRelay | undefined;

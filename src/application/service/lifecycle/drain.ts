@@ -27,7 +27,7 @@ export interface DrainDependencies {
   readonly app: FastifyInstance;
   readonly linkEndpoints: Pick<LinkRpcServer, 'drain' | 'delivered' | 'close'> | undefined;
   readonly calls: Calls;
-  /** Runs the service's own `onDrain` callbacks, unless that has happened. */
+  /** Runs the service's own `onDrain` callbacks, unless they have already run. */
   finishWork(): Promise<unknown>;
   setState(state: InstanceState): void;
 }
@@ -45,7 +45,8 @@ export async function drainService(parts: DrainDependencies, timeoutMs?: number)
   listener.startDraining();
   parts.setState('draining');
   log.info('draining', { under_way: inFlight(parts) });
-  // An orphaned process skips the notice period and spends its time on the requests in flight.
+  // A process whose parent has died does not wait for callers to notice the drain, and spends its time on the
+  // requests in flight.
   const isOrphan = timeoutMs !== undefined;
   const delay = parts.delayMs > 0 && !isOrphan ? after(clock, parts.delayMs) : undefined;
   if (registry.isAnnounced && !isOrphan) {
@@ -88,7 +89,10 @@ function inFlight({ intake, grpc, listener }: DrainDependencies): number {
   return intake.inFlight + (grpc?.inFlight ?? 0) + listener.inFlight;
 }
 
-/** Waits for all connections to close, for handlers that outlive their callers, and for links to empty. */
+/**
+ * Waits for all connections to close, for handlers that outlive their callers, and for the responses on
+ * binary link connections to be delivered.
+ */
 async function finished(
   { intake, grpc, linkEndpoints }: DrainDependencies,
   closed: Promise<unknown>,

@@ -23,7 +23,7 @@ class ProcessLifecycle {
   readonly #definition: ServiceDefinition;
   readonly #host: Host;
   readonly #log: Logger;
-  /** Whether the process has an IPC channel to its parent, as it does under `up`. */
+  /** Whether the process has an IPC channel to its parent, as it does under `holdfast up`. */
   readonly #hasParent = process.connected === true;
   readonly #signals = new Map<NodeJS.Signals, number>();
   #service: Pick<RunningService, 'drain'> | undefined;

@@ -81,7 +81,10 @@ function addressOf(server: Server): string {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Lists the instance as it registered. The returned function sends a watcher its change to draining. */
+/**
+ * Adds the registered instance to the fake registry's list. The returned function tells a watcher that the
+ * instance is draining.
+ */
 function list(): (stream: ServerResponse | undefined) => void {
   const instance = { id: 'subject-1', weight: 1, ...seen[0]?.body };
   listed = [{ service: 'subject', ...instance }];

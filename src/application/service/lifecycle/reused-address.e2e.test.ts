@@ -91,7 +91,7 @@ describe.each([
   it('a misdirected POST fails as not executed if there is no other instance', async () => {
     const mail = await start('mail');
     const { calls } = callsTo({ ...mail, incarnation: 'dead' });
-    // Enough calls for a link to come up.
+    // Make enough calls for the client to switch to the binary link protocol.
     for (let count = 0; count < 100; count++) {
       await expect(call(calls)).rejects.toMatchObject({ code: 'unavailable', mayHaveExecuted: false });
     }

@@ -193,7 +193,7 @@ describe('a service with an IPC channel to its parent', () => {
     const startedAtMs = performance.now();
     subject.child.disconnect();
     expect(await subject.exited()).toBe(0);
-    // The next `up` relies on orphans being gone within two seconds.
+    // The next `holdfast up` relies on orphaned processes exiting within two seconds.
     expect(performance.now() - startedAtMs).toBeLessThan(2_000);
     expect(subject.output).toMatch(/cut off under_way=1/);
   });

@@ -16,13 +16,16 @@ export interface StartOptions {
    * refuses a port that another process uses; `further` joins the first worker's port.
    */
   readonly sharesPort?: 'first' | 'further' | undefined;
-  /** It runs in another service's process, and leaves the log line `listening` to that service. */
+  /**
+   * Whether the service runs in another service's process, in which case only that other service logs
+   * `listening`.
+   */
   readonly isAuxiliary?: boolean | undefined;
   /** Environment variables; none by default. */
   readonly env?: Variables | undefined;
   /** Finds other services in place of the registry. */
   readonly discovery?: Discovery | undefined;
-  /** Overrides the definition's, which override the defaults. */
+  /** Overrides the limits in the service's definition, which override the defaults. */
   readonly limits?: Partial<ServiceLimits> | undefined;
   /** Replaces the logger that the environment configures. */
   readonly log?: Logger | undefined;

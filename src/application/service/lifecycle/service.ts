@@ -174,8 +174,8 @@ export class ServiceRuntime implements ColocatedService {
 
     const registered = { host: announcedHost(this.#env), port: this.#port };
     this.#linkEndpoints?.start(registered, this.#registry.incarnation);
-    // A service with an `HttpFront` does not advertise that it echoes the target-service header, because the
-    // front writes its own responses without it.
+    // A service that serves raw connections through an `HttpFront` does not advertise that it echoes the
+    // target-service header, because the `HttpFront` writes its own responses without that header.
     this.#registry.metadata = this.#listener?.hasFront
       ? this.metadata
       : { ...this.metadata, ...serviceNameEchoMetadata(this.name) };
@@ -291,11 +291,12 @@ export class ServiceRuntime implements ColocatedService {
     endpoints: readonly Endpoint[],
     unwrappedHttp?: ServiceDefinition['http'],
   ): Promise<void> {
-    // Links would bypass the deliberate bugs of `--break`, which are Fastify hooks.
+    // The binary link protocol would bypass the deliberate bugs of `holdfast up --break`, which are Fastify
+    // hooks.
     if (this.#env.broken !== undefined) return;
     const { LinkRpcServer } = await import('../links/link-endpoints.ts');
-    // Gateways may forward over a link only if nothing wraps `http`, because a wrapper may add hooks and
-    // routes that a client's request must not bypass.
+    // Gateways may forward over the binary link protocol only if nothing wraps `http`, because a wrapper may
+    // add hooks and routes that a client's request must not bypass.
     const takesForwarded =
       unwrappedHttp === this.#definition.http && this.#definition.rewriteUrl === undefined;
     const { clusterKey } = this.#env;

@@ -19,15 +19,18 @@ export class LinkDrainBarrier {
   }
 
   /**
-   * Two barrier frames are sent: one after `goAway`, and one after the refusals of the requests that were in
-   * transit.
+   * Confirms that the caller has read all responses, with two barrier round trips: one after `goAway`, and
+   * one after refusing the requests that were in transit.
    */
   async confirm(link: Link): Promise<void> {
     if ((await this.#barrier(link)) && (await this.#barrier(link))) return;
     this.#serving.log.warn({ error: 'A caller is not responding, and may not have read its responses.' });
   }
 
-  /** Returns false after a timeout, which is short if the link's last response is old. */
+  /**
+   * Sends a barrier request, and returns false if it times out. The timeout is short if the link's last
+   * response was sent long ago.
+   */
   async #barrier(link: Link): Promise<boolean> {
     const { host, limits } = this.#serving;
     const dueMs = (this.#respondedAtMs.get(link) ?? Number.NEGATIVE_INFINITY) + limits.drainTimeoutMs;

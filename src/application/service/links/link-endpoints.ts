@@ -46,9 +46,9 @@ const empty = {};
 const typedHeaders = { accept: envelopeType };
 
 /**
- * Serves typed calls over links, whose handshake has already checked the cluster key. Any unusual request is
- * refused without being executed, and the caller resends it over HTTP, so that error responses are produced
- * in one place.
+ * Serves typed calls over links (persistent binary connections), whose handshake has already checked the
+ * cluster key. Any unusual request is refused without being executed, and the caller resends it over HTTP, so
+ * that error responses are produced in one place.
  */
 export class LinkRpcServer {
   readonly magic = linkMagic;
@@ -227,7 +227,7 @@ function encoded({ status, headers = {}, body }: EndpointResponse): Buffer {
   return bytes.length <= rpcLinkLimits.payloadBytesMax ? bytes : encodeResponse(tooLargeStatus, '');
 }
 
-/** Adds the check of the caller, which over HTTP is part of the route's guard. */
+/** Adds the authorization check for the calling service, which over HTTP is part of the route's guard. */
 function guarded(endpoint: Endpoint): Endpoint {
   const { isInternal, callers } = endpoint;
   if (!isInternal) return endpoint;

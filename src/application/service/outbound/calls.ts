@@ -15,7 +15,10 @@ export function upstreamNamesOf(upstreams: Upstreams): readonly string[] {
   return Array.isArray(upstreams) ? upstreams : Object.keys(upstreams);
 }
 
-/** GET `/_holdfast/calls?service=echo-a`: what this process knows and decides about the services it calls. */
+/**
+ * GET `/_holdfast/calls?service=echo-a` reports this process's view of the services that it calls, and its
+ * routing decisions.
+ */
 export const upstreamStatusPath = `${internalPrefix}calls`;
 
 export function addUpstreamStatusRoute(

@@ -7,7 +7,7 @@ import { upstreamNamesOf, upstreamPoliciesOf } from './calls.ts';
 export interface OutboundClients {
   readonly calls: Calls;
   callsBy(discovery: Discovery): Calls;
-  /** `calls`, and all that `callsBy` has returned. */
+  /** The default client `calls`, and every client that `callsBy` has returned. */
   readonly all: readonly Calls[];
 }
 

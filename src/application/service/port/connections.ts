@@ -5,7 +5,7 @@ import type { ServiceLimits } from '../limits.ts';
 
 const use = Symbol('use');
 
-/** The usage is stored on the socket, which avoids a map lookup. */
+/** The request counters are stored on the socket, which avoids a map lookup. */
 type UsedSocket = Socket & { [use]?: ConnectionRequestCounts };
 
 /**
@@ -13,7 +13,7 @@ type UsedSocket = Socket & { [use]?: ConnectionRequestCounts };
  * Later requests are not handled, because the client has been told that no response follows.
  */
 export class ConnectionRequestCounts {
-  /** Requests read, each with its number: 1 for the first. */
+  /** The number of requests read so far. Requests are numbered from 1. */
   read = 0;
   responses = 0;
   /** The number of the request whose response has `Connection: close`. */
@@ -48,7 +48,7 @@ export class ConnectionTracker {
   /** The total number of accepted connections. */
   accepted = 0;
   #empty: (() => void)[] = [];
-  /** How long a connection has to be quiet to be closed; undefined while the port is open. */
+  /** How long a connection must be idle before it is closed; undefined while the port is open. */
   #quietMs: number | undefined;
 
   constructor(options: ConnectionTrackerOptions) {
@@ -160,7 +160,7 @@ export class ConnectionTracker {
       this.#options.clientErrors.closeGently(socket);
       return;
     }
-    // A partial request, or the rest of one that got an early response, may still complete.
+    // A partial request, or the remaining body of a request that got an early response, may still arrive.
     mine.quietBytes = socket.bytesRead;
     this.#after(this.#options.limits.lingerMs, socket, mine);
   }

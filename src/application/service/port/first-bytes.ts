@@ -7,7 +7,7 @@ export function startsWithBytes(bytes: Buffer, start: Uint8Array): boolean {
   return bytes.subarray(0, start.length).equals(start);
 }
 
-/** Reads from a new connection until its protocol is known, for as long as a header may take. */
+/** Reads from a new connection until its protocol is known, or until the header timeout expires. */
 export function readFirstBytes(
   socket: Socket,
   needsMore: (bytes: Buffer) => boolean,

@@ -29,7 +29,7 @@ export interface FrontPort {
   toApp(socket: Socket, bytes: Buffer): void;
   /** Closes a connection after its last response, without a reset that would destroy that response. */
   closeGently(socket: Socket): void;
-  /** Records each request that the front served; undefined if telemetry is off. */
+  /** Records each request that the `HttpFront` served; undefined if telemetry is off. */
   readonly requests: RequestTelemetry | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface DirectReply {
 /** @internal A route that is served without node:http and Fastify. The app must have the same route. */
 export interface DirectRoute {
   readonly method: string;
-  /** Ends with its only parameter: `/kvs/:key`. */
+  /** The route's path. Its only parameter must be the last segment, as in `/kvs/:key`. */
   readonly path: string;
   /** Must reply within a bounded time, or throw. */
   handle(
@@ -63,13 +63,15 @@ export interface DirectRoute {
   ): void;
 }
 
-/** What direct routes need of the port, which keeps track of their connections. */
+/**
+ * The functions that routes which bypass node:http need from the listener, which tracks their connections.
+ */
 export interface DirectRoutesPort {
   isDraining(): boolean;
   isClosing(socket: Socket): boolean;
   requested(socket: Socket): void;
-  /** During a drain, this closes the connection. */
+  /** Records that a response was sent. During a drain, this closes the connection. */
   responded(socket: Socket): void;
-  /** Hands the connection to the app for good, with the bytes of its next request. */
+  /** Hands the connection to the Fastify app permanently, with the bytes of its next request. */
   toApp(socket: Socket, bytes: Buffer): void;
 }

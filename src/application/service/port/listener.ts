@@ -67,7 +67,7 @@ export class PortListener {
         // The Host header is checked by the service itself, which responds in its own error format.
         requireHostHeader: false,
         // An Upgrade to another protocol is ignored, not refused (RFC 9110, 7.8). A request without a valid
-        // Host, or for another service, is not upgraded, so that the intake rejects it.
+        // Host, or for another service, is not upgraded, so that normal request handling rejects it.
         shouldUpgradeCallback: (request) =>
           this.#acceptWebSocket !== undefined &&
           request.headers.upgrade?.toLowerCase() === 'websocket' &&
@@ -93,7 +93,7 @@ export class PortListener {
       clientErrors.refuse(socket, refusal(405, 'This service is not a proxy: it does not know CONNECT.'));
     });
     this.server.on('upgrade', (request, socket: Socket, head) => {
-      // The new owner closes the socket. A drain neither waits for it nor closes it.
+      // The WebSocket handler now owns the socket and closes it. A drain neither waits for it nor closes it.
       connections.release(socket);
       this.#acceptWebSocket?.(request, socket, head);
     });
@@ -260,10 +260,10 @@ export class PortListener {
 
     const own = access === 'member' ? this.#ownProtocol : undefined;
     if (own !== undefined && startsWithBytes(bytes, own.magic)) {
-      // The new owner closes the socket. A drain neither waits for it nor closes it.
+      // The custom protocol now owns the socket and closes it. A drain neither waits for it nor closes it.
       this.#connections.release(socket);
       socket.unshift(bytes);
-      // The new owner can still pause the socket, because no data arrives in this turn.
+      // The protocol's handler can still pause the socket, because no data arrives in this event-loop turn.
       socket.resume();
       own.take(socket);
       return;

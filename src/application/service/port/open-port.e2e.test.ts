@@ -12,7 +12,7 @@ const connectAll = `
     process.exit();
   });`;
 
-// Other kernels have a lower bound on the backlog by default.
+// Other kernels have a smaller default limit on the accept backlog.
 it.runIf(process.platform === 'linux')('queues 900 connections while the process is busy', async () => {
   const server = createServer((socket) => socket.destroy());
   onTestFinished(() => void server.close());

@@ -9,7 +9,10 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
  */
 const acceptBacklog = 4_096;
 
-/** Listens and returns the port, which is a free one for 0. Throws `failed_precondition` with a remedy. */
+/**
+ * Listens and returns the port number. Port 0 picks a free port. Throws `failed_precondition` with a message
+ * that says how to fix the problem.
+ */
 export async function openPort(
   server: Server,
   place: { readonly host: string; readonly port: number; readonly reusePort?: boolean | undefined },

@@ -33,7 +33,7 @@ export function customProtocol(options: {
   const { magic, callers, accept, network, log } = options;
   assert(network.adopt !== undefined, 'the host has sockets');
   const checkCaller = callerCheck(callers, 'allow.connections');
-  /** A refused peer keeps dialling, so each is logged once. */
+  /** A refused peer keeps reconnecting, so each peer's refusal is logged only once. */
   const refused = new Set<string | undefined>();
   const take = (socket: Socket): void => {
     const caller = callerOf({ socket });

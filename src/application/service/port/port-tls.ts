@@ -91,7 +91,8 @@ export class ListenerTlsTerminator {
 
   /** Calls `done` with the decrypted connection, or with undefined if the handshake failed. */
   accept(socket: Socket, hello: Buffer, done: (secure: Socket | undefined) => void): void {
-    // Decided before the handshake: a browser that is asked for a certificate prompts its user.
+    // The TLS configuration is chosen before the handshake, because a browser that is asked for a client
+    // certificate prompts its user.
     const preferred = hello.includes(clusterServerName) ? this.#forMembers : this.#forClients;
     socket.unshift(hello);
     (preferred ?? this.#forMembers ?? this.#forClients)?.accept(socket, (secure, isMember) => {

@@ -1,8 +1,8 @@
 import { assert } from '../../../foundation/std/index.ts';
 
 /**
- * Limits the HTTP requests and gRPC calls in flight together. Platform endpoints (health, drills) are exempt,
- * because they matter most when the service is overloaded.
+ * Limits the total number of HTTP requests and gRPC calls in flight. Platform endpoints (health, fault
+ * injection) are exempt, because they matter most when the service is overloaded.
  */
 export class AdmissionController {
   readonly #placesMax: number;
@@ -12,7 +12,9 @@ export class AdmissionController {
     this.#placesMax = placesMax;
   }
 
-  /** Returns false if the service is full. After true, call `leave` exactly once. */
+  /**
+   * Returns false if the service is at its concurrency limit. If it returns true, call `leave` exactly once.
+   */
   tryEnter(): boolean {
     if (this.#taken >= this.#placesMax) return false;
     this.#taken += 1;

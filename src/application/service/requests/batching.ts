@@ -21,7 +21,10 @@ export function deferToEndOfTurn<Item>(run: (item: Item) => void): (item: Item) 
 
 const uncorkLater = deferToEndOfTurn((socket: Socket) => socket.uncork());
 
-/** @internal Like `socket.write`, but the bytes leave at the end of the turn, in order with later writes. */
+/**
+ * @internal Like `socket.write`, but the bytes are sent at the end of the event-loop turn, in order with
+ * later writes.
+ */
 export function writeBatched(socket: Socket, text: string, encoding: BufferEncoding): boolean {
   socket.cork();
   uncorkLater(socket);

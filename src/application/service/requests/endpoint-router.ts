@@ -4,7 +4,10 @@ import type { RawRequest } from '../http/raw-http.ts';
 import { isAlwaysAnswered } from '../lifecycle/health.ts';
 import type { Endpoint, EndpointRequest } from './endpoints.ts';
 
-/** The HTTP parser rejects keys that could reach a prototype. A body that may have one is left to it. */
+/**
+ * The app's body parser rejects keys that could cause prototype pollution. A body that matches this pattern
+ * is left to that parser.
+ */
 export const prototypeKeyPattern = /__proto__|constructor|\\u00[4-7]/;
 
 /** No segment is empty or needs decoding. */
@@ -16,7 +19,10 @@ export interface RoutedRequest {
   readonly request: EndpointRequest;
 }
 
-/** Routes and parses an ordinary request for a public JSON endpoint, with the same result as the app. */
+/**
+ * Routes and parses a simple, well-formed request for a public JSON endpoint, with the same result as the
+ * Fastify app.
+ */
 export class EndpointRouter {
   /** As in the app, a fixed segment takes precedence over a parameter, from left to right. */
   readonly #routes: readonly { readonly endpoint: Endpoint; readonly names: readonly string[] }[];
@@ -68,7 +74,7 @@ export function pathParametersOf(
   return params;
 }
 
-/** Throws for invalid percent-encoding, which `parseQuery` would tolerate. */
+/** Parses a query string. Throws for invalid percent-encoding, which `parseQuery` would tolerate. */
 export function parseQueryString(search: string): EndpointRequest['query'] {
   if (search.includes('%')) decodeURIComponent(search);
   return parseQuery(search, '&', '=', { maxKeys: 0 }) as EndpointRequest['query'];

@@ -20,7 +20,7 @@ export interface EndpointRequest {
     /** The body as it was sent, and the service's limit for it, which is not enforced here. */
     readonly body: AsyncIterable<Uint8Array>;
     readonly bodyBytesMax: number;
-    /** Calls back when the response has ended or the client has left. */
+    /** Calls back when the response has ended or the client has disconnected. */
     onClose(listener: () => void): void;
   };
 }
@@ -45,9 +45,15 @@ export interface Endpoint {
   readonly path: string;
   /** Whether it requires the cluster key. */
   readonly isInternal: boolean;
-  /** Under service identity, who may use an internal endpoint, and the option that lists them. */
+  /**
+   * The services that may call an internal endpoint, and the name of the option that lists them. It applies
+   * when services authenticate each other with mTLS certificates.
+   */
   readonly callers?: { readonly names: AllowedCallers | undefined; readonly option: string } | undefined;
-  /** Whether it uses `http` of the request or `content` of the response, which a link cannot carry. */
+  /**
+   * Whether the endpoint uses the request's `http` or the response's `content`, which the binary link
+   * protocol cannot carry.
+   */
   readonly needsHttp?: boolean;
   /** Whether the body is left unread, instead of being parsed as JSON. */
   readonly readsBody?: boolean;

@@ -18,7 +18,7 @@ const nothingWaits = (): void => {};
 
 /**
  * The entry point of every request, whichever transport carries it. It counts the requests in flight, rejects
- * the excess, and gives each of the others the context from its headers.
+ * those over the limit, and creates each admitted request's context from its headers.
  */
 export class RequestIntake {
   readonly serving: ProtocolServerContext;
@@ -50,12 +50,15 @@ export class RequestIntake {
     this.#pause = new PauseFaultGate(host.faults);
   }
 
-  /** Requests being handled, also those whose caller has left. */
+  /** The number of requests being handled, including those whose caller has disconnected. */
   get inFlight(): number {
     return this.#inFlight;
   }
 
-  /** Whether a drill has paused the service. Only node:http holds requests back meanwhile. */
+  /**
+   * Whether an injected fault has paused the service. Only the node:http transport holds requests back during
+   * the pause.
+   */
   get isPaused(): boolean {
     return this.#pause.isShut;
   }
@@ -65,7 +68,10 @@ export class RequestIntake {
     return this.admission.tryEnter() ? this.#enter(head, response, this.#admittedSlot) : undefined;
   }
 
-  /** Takes a request that no limit applies to: one for the platform's endpoints, or one that is refused. */
+  /**
+   * Accepts a request without admission control: a request for the platform's endpoints, or a request that is
+   * about to be refused.
+   */
   exempt(head: RequestHead, response: ResponseState): ServedRequest {
     return this.#enter(head, response, this.#exemptSlot);
   }

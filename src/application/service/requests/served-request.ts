@@ -15,7 +15,7 @@ import type { ProtocolServerContext } from './serving.ts';
 export interface RequestHead {
   readonly method: string;
   readonly target: string;
-  /** Only those that carry the deadline, the attempt and the trace are read. */
+  /** Only the headers that carry the deadline, the attempt number and the trace context are read. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   /** The template of its path, `/orders/:id`, if the transport has routed it already. */
   readonly route?: string | undefined;
@@ -42,7 +42,7 @@ export interface RequestSlot {
  */
 export class ServedRequest {
   readonly context: CallContext;
-  /** The template of its path; undefined as long as none is found. */
+  /** The route template of the request's path; undefined until a route has matched. */
   route: string | undefined;
   /** When the response was sent or an event stream began, if that was before the request ended. */
   sentAtMs: number | undefined;
@@ -64,7 +64,9 @@ export class ServedRequest {
     if (slot.isRecorded) serving.requests?.begins(context);
   }
 
-  /** Runs an endpoint, and passes its response, or that for its error, to `send`. It never rejects. */
+  /**
+   * Runs an endpoint, and passes its response, or an error response if it fails, to `send`. It never rejects.
+   */
   serve(
     endpoint: Endpoint,
     request: EndpointRequest,

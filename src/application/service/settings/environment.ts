@@ -14,7 +14,10 @@ export interface ServiceEnvironment {
   readonly port: number | undefined;
   /** `HOST`; loopback unless the service says otherwise. */
   readonly host: string;
-  /** `HOLDFAST_ADVERTISE_HOST`: where others reach it, if that differs from `host`. */
+  /**
+   * `HOLDFAST_ADVERTISE_HOST`: the host at which other services reach this instance, if it differs from
+   * `host`.
+   */
   readonly advertiseHost?: string | undefined;
   /** `HOLDFAST_DRAIN_DELAY_MS`: how long it keeps serving after a stop signal. */
   readonly drainDelayMs?: number | undefined;
@@ -22,9 +25,9 @@ export interface ServiceEnvironment {
   readonly registries: readonly string[];
   /** The instance id, from `HOLDFAST_INSTANCE`. */
   readonly instance: string | undefined;
-  /** `HOLDFAST_WEIGHT`: its share of the traffic beside other instances, 1 by default; 0 takes none. */
+  /** `HOLDFAST_WEIGHT`: this instance's load-balancing weight, 1 by default. With 0 it gets no traffic. */
   readonly weight: number;
-  /** `HOLDFAST_ZONE`: where it runs; callers prefer what is in their own zone. */
+  /** `HOLDFAST_ZONE`: the zone in which this instance runs. Callers prefer instances in their own zone. */
   readonly zone: string | undefined;
   /**
    * `CLUSTER_KEY`, or the first key in `CLUSTER_KEY_FILE`: required by internal endpoints. Never log it. It
@@ -33,9 +36,11 @@ export interface ServiceEnvironment {
   readonly clusterKey: string | undefined;
   /** `HOLDFAST_METRICS_TOKEN`: grants access to `/metrics` and to nothing else. */
   readonly metricsToken?: string | undefined;
-  /** `HOLDFAST_FAULTS=on`: drills may inject faults. */
+  /** `HOLDFAST_FAULTS=on`: fault injection is enabled. */
   readonly faults: boolean;
-  /** `HOLDFAST_BREAK`: the deliberate bug to inject, to show that drills can fail. */
+  /**
+   * `HOLDFAST_BREAK`: the deliberate bug to inject, to show that the fault-injection tests (drills) can fail.
+   */
   readonly broken: Breakage | undefined;
   /** `HOLDFAST_DATA` or `DATA_DIR`: the folder for the service's data. */
   readonly dataFolder: string | undefined;
@@ -175,7 +180,7 @@ function quoted(text: string): string {
   return JSON.stringify(open.length > 80 ? `${open.slice(0, 80)}...` : open);
 }
 
-/** Whether only this machine can reach what listens there. */
+/** Whether the host is a loopback address, which only this machine can reach. */
 export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }

@@ -63,7 +63,7 @@ const path = /^\.{0,2}\/[\w./-]*$/;
 /** Matches one or more addresses without a user, path or query. */
 const addresses = /^((https?:\/\/)?[\w.-]+:\d+\/?(,(?=.)|$))+$/;
 
-/** Secrets are not declared, so a value is shown only if its name and form look harmless. */
+/** Variables are not marked as secret, so a value is shown only if its name and format look harmless. */
 export function valueUnlessSecret(name: string, value: string): string | null {
   const isPlain = [numberOrSwitch, path, addresses].some((form) => form.test(value));
   return isPlain && !isSecretName(name) ? value : null;

@@ -48,7 +48,7 @@ export const variable = {
   text: (): Variable<string> => custom('a text', (text) => text),
   integer: numeric('a whole number', /^-?\d+$/),
   number: numeric('a number', /^-?\d+(\.\d+)?$/),
-  /** One of some words, in any case. */
+  /** One of the given words, matched case-insensitively. */
   oneOf: <const Word extends string>(...words: readonly Word[]): Variable<Word> =>
     custom(words.join(' or '), (text) => words.find((word) => word.toLowerCase() === text.toLowerCase())),
   /** A host name or an IP address. An IPv6 address comes back in brackets, ready for `host:port`. */

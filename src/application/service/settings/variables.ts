@@ -51,7 +51,10 @@ export function readVariables<Schema extends VariablesSchema>(
   return values as VariablesOf<Schema>;
 }
 
-/** One sentence. It goes into logs, so it shows neither a secret nor the credentials in a URL. */
+/**
+ * Describes an invalid variable in one sentence. The text goes into logs, so it shows neither a secret nor
+ * the credentials in a URL.
+ */
 function describe(name: string | undefined, message: string, given: Variables): string {
   const rule = message.replace(/\.$/, '');
   if (name === undefined) return `${rule}.`;

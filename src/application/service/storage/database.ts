@@ -24,7 +24,7 @@ export class ServiceDatabase {
       const get = (): never => {
         throw new HoldfastError('internal', text);
       };
-      // It is not enumerable, so the context can still be spread.
+      // The `database` getter is not enumerable, so the context can still be spread.
       return Object.defineProperty(context, 'database', { get }) as ServiceContext;
     }
     const { databasePlace, openDatabase } = await import('../../../storage/database/index.ts');

@@ -60,7 +60,7 @@ beforeAll(async () => {
   const addresses = servers.map(({ port }) => `127.0.0.1:${port}`);
   await cli('--cluster', 'create', ...addresses, '--cluster-replicas', 1, '--cluster-yes');
   const isCurrent = (version: number, key: string) => version === versions.get(key);
-  // One seed is enough.
+  // One node's address is enough, because the client discovers the rest of the Redis cluster.
   cache = await DistributedCache.open({
     name: 'test',
     clock,
@@ -76,7 +76,7 @@ afterAll(async () => {
   servers = [];
 });
 
-/** Every test runs under readers that fail it with any error or stale value. */
+/** Background readers run during every test, and fail the test on any error or stale value. */
 beforeEach(async () => {
   await settled();
   let isRunning = true;
@@ -138,7 +138,7 @@ it("survives kill -9 of a primary, and rejects its replica's stale entry", { tim
   await cache.set(key, 1);
   await primary.kill();
   replica.resume();
-  // Every other key hits again once the replica is promoted.
+  // All the other keys are cache hits again once the replica is promoted.
   await expect.poll(misses, poll).toEqual([key]);
   expect(await inReplica()).toBe('0\n');
   expect(await cache.read(key, async () => 1)).toBe(1);
@@ -156,7 +156,7 @@ it('gives readers no error through a failover', { timeout }, async () => {
 it('waits only briefly for a primary that hangs, and moves to its replica', { timeout }, async () => {
   const [primary] = await holdersOf(keys[3] as string);
   primary.pause();
-  // Timers fire in order however busy the machine is.
+  // This race is deterministic, because timers fire in order however busy the machine is.
   const first = await Promise.race([cache.get(keys[3] as string), setTimeout(50, 'late')]);
   expect(first).toBeUndefined();
   await setTimeout(5);

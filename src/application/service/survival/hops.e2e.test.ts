@@ -5,7 +5,7 @@ import { printResults, waitUntil } from './testing/figures.ts';
 /** A generous timeout, so that the counts do not depend on how busy the machine is. */
 const timeoutMs = 8_000;
 const requests = 10;
-/** How much later than the client's call the work of a hop may end. */
+/** How long after the client's call has ended a downstream service may still be working on it. */
 const toleranceMs = 500;
 const hops = ['a', 'b', 'c'] as const;
 
@@ -91,7 +91,10 @@ describe('services that do not propagate the attempt header', () => {
   });
 });
 
-/** Whether all work for the request has stopped: the calls of A, B and C ended, and D's callers left. */
+/**
+ * Whether all work for the request has stopped: the calls of services A, B and C have ended, and D's callers
+ * have disconnected.
+ */
 function isOver(id: string): boolean {
   const count = (what: 'seen' | 'ended' | 'gone', service: string) => chain.notes(what, service, id).length;
   return (

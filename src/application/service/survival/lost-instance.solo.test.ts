@@ -31,7 +31,8 @@ describe('one instance of three', () => {
       const figures = await blackHoleScenario({ begins, lastsMs: 4_500, perS: 75 });
       expect(figures.getFailures).toEqual([]);
       expect(figures.getsSettled).toBeGreaterThan(50);
-      // A caller that stalls retries the instance occasionally, but with fewer than one call in twenty.
+      // If the calling process stalls, it occasionally tries the hanging instance again, but for fewer than
+      // one call in twenty.
       expect(figures.timeoutsSettled).toBeLessThan((figures.getsSettled * 2) / 20);
       expect(figures.posts).toBeGreaterThan(200);
       expect(figures.postFailures.length).toBeLessThanOrEqual(10);
@@ -58,7 +59,8 @@ describe('one instance of three', () => {
       expect(figures.failures).toEqual([]);
       expect(figures.story[0]).toBe('ejected');
       expect(figures.story.at(-1)).toBe('restored');
-      // Only probes reach it, one at a time. A busy machine may lose the first.
+      // Only circuit breaker probes reach the ejected instance, one at a time. On a busy machine the first
+      // probe may fail.
       expect(figures.story.filter((event) => event === 'probing')).toHaveLength(
         figures.attemptsWhileOut.length,
       );

@@ -22,7 +22,9 @@ export interface EndedRequest {
 /** A gRPC call that has ended. */
 export interface FinishedGrpcCall {
   readonly context?: CallContext | undefined;
-  /** `package.Service/Method`, of those that are served. */
+  /**
+   * The procedure's name, `package.Service/Method`. It names one of the procedures that the service serves.
+   */
   readonly procedure: string;
   /** The gRPC status code. */
   readonly status: number;

@@ -30,11 +30,11 @@ export interface ServiceTelemetryOptions {
   readonly colocation?: Colocation | undefined;
 }
 
-/** What is known once a service listens. */
+/** The details of a service that are available once it is listening. */
 export interface ListeningService {
   readonly instance: string;
   readonly calls: Calls;
-  /** HTTP requests and gRPC calls that are being handled, and how many may be. */
+  /** The number of HTTP requests and gRPC calls in flight, and the limit on that number. */
   readonly inFlight: () => number;
   readonly inFlightMax: number;
 }

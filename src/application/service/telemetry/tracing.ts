@@ -19,7 +19,7 @@ import { WallTimeConverter } from './wall-time.ts';
 export interface FinishedRequestOrMessage {
   readonly name: string;
   readonly kind: SpanKind;
-  /** Monotonic, on this host's clock. */
+  /** When the request or message ended, in milliseconds on this host's monotonic clock. */
   readonly endedAtMs: number;
   readonly durationMs: number;
   /** Undefined for a success or a client error. */
@@ -28,9 +28,9 @@ export interface FinishedRequestOrMessage {
 }
 
 /**
- * Decides which requests become spans. Most do not, so only the reports of a request's calls are buffered
- * until it ends. Traces are sampled at their start and all processes follow that decision, but a failed, slow
- * or retried request is kept here regardless.
+ * Decides which requests are recorded as spans. Most are not, so a request's finished calls are buffered as
+ * plain reports until it ends. Traces are sampled at their start and all processes follow that decision, but
+ * a failed, slow or retried request is recorded here regardless.
  */
 export class RequestTracer {
   readonly #clock: Clock;
@@ -125,7 +125,8 @@ export class RequestTracer {
   /** A call with one attempt gets only that attempt's span. Several attempts get a parent span. */
   #addCall(call: CallEnded, context: CallContext, offsetMs: number): void {
     const { traceId } = context.trace;
-    // A call outside a request is a child of the context that it was given, or else starts its trace.
+    // The span of a call made outside a request has the given context's parent span as its parent, or else is
+    // the root of its trace.
     const parent = context.isServed ? context.spanId : context.parentSpanId;
     const [only] = call.ended;
     const isPlain = call.attempts === 1 && only !== undefined;

@@ -90,7 +90,10 @@ export class Network {
     await sh(this.#machine(to).prefix, 'nft delete table inet loss');
   }
 
-  /** Records everything that crosses the switch, with tcpdump. The result stops it and returns the pcap. */
+  /**
+   * Records all traffic that crosses the switch, with tcpdump. Resolves to a function that stops the capture
+   * and returns the pcap data.
+   */
   async capture(): Promise<() => Promise<Buffer>> {
     const [program, ...args] = this.#switch as [string, ...string[]];
     const tcpdump = spawn(program, [...args, ...'tcpdump -i sw -Z root -B 65536 -U -w -'.split(' ')]);

@@ -17,7 +17,10 @@ const listening = /\blistening\b.*\bport"?[=:](\d+)/;
 export interface ServiceProcessOptions {
   /** The default is a free port, which is reused on every restart. */
   readonly port?: number;
-  /** The machine of a `Network` that it runs on. Test requests reach it regardless of network faults. */
+  /**
+   * The machine of a `Network` on which the service runs. Test requests reach the service regardless of
+   * network faults.
+   */
   readonly machine?: Machine | undefined;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
@@ -27,7 +30,7 @@ export interface ServiceProcessOptions {
  * Runs a service in its own process, which can be stopped and restarted with the same environment and port.
  */
 export class ServiceProcess {
-  /** What it has logged since its last start. */
+  /** The lines that the service has logged since its last start. */
   readonly lines: string[] = [];
   readonly host: string;
   readonly #main: string;
@@ -37,7 +40,9 @@ export class ServiceProcess {
   #port: number;
   #child: ChildProcess | undefined;
 
-  /** `main`: its file, as an absolute path or relative to the root of the holdfast package. */
+  /**
+   * `main` is the service's entry file, as an absolute path or relative to the root of the holdfast package.
+   */
   constructor(main: string, options: ServiceProcessOptions = {}) {
     this.#main = path.resolve(root, main);
     this.#options = options;
@@ -51,7 +56,7 @@ export class ServiceProcess {
     return this.#port;
   }
 
-  /** The address at which others reach it, such as `127.0.0.1:20000`. */
+  /** The address at which other processes reach the service, such as `127.0.0.1:20000`. */
   get address(): string {
     return `${this.host}:${this.#port}`;
   }
@@ -72,7 +77,7 @@ export class ServiceProcess {
     return this;
   }
 
-  /** Starts the process, and waits for nothing. */
+  /** Starts the process without waiting for it to listen. */
   spawn(): this {
     this.lines.length = 0;
     const env = {

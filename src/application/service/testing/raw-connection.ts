@@ -48,7 +48,7 @@ export class RawConnection {
     return this.#isEnded;
   }
 
-  /** `ECONNRESET` when the other side broke it off. */
+  /** The connection's error code, such as `ECONNRESET` if the peer reset the connection. */
   get failure(): string | undefined {
     return this.#failure?.code;
   }
@@ -70,7 +70,7 @@ export class RawConnection {
     return this.write(`${lines.join('\r\n')}\r\n\r\n${body}`);
   }
 
-  /** The next response. Rejects when the connection ends before it is whole. */
+  /** Reads the next response. Rejects if the connection ends before the response is complete. */
   async answer(options: { readonly hasBody?: boolean } = {}): Promise<RawResponse> {
     const headEnd = await this.#find('\r\n\r\n');
     const [statusLine = '', ...fields] = this.#received.slice(0, headEnd).split('\r\n');
@@ -88,7 +88,7 @@ export class RawConnection {
     return { status: Number(statusLine.split(' ')[1]), headers, body };
   }
 
-  /** Resolves when the other side has closed, for writing at least. */
+  /** Resolves when the peer has closed the connection, or at least its sending direction. */
   async ended(): Promise<void> {
     while (!this.#isEnded) await this.#change();
   }

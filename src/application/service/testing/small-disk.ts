@@ -32,5 +32,5 @@ export class SmallDisk {
   }
 }
 
-/** Whether this process may mount. */
+/** Whether this process has the privileges to mount a file system. */
 export const mayMount = process.platform === 'linux' && process.getuid?.() === 0;

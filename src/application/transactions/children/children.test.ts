@@ -23,7 +23,7 @@ it('names the mistakes in a step with children', () => {
 
 it('does not give up a child that only waited for the write lock behind its siblings', async () => {
   const ran = [];
-  // The third child waits longer than the 2 s that a SQLite write may.
+  // The third child saga waits for the write lock for longer than SQLite's limit of 2 s.
   const slow = defineSaga('slow').local('write', {
     attemptsMax: 1,
     run: ({ input }) => sleep(1_100).then(() => ran.push(input)),

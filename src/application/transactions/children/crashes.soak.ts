@@ -26,7 +26,7 @@ it.each([
   const pollValue = (text) =>
     expect.poll(async () => (await rowsOf(text))[0].value, { timeout: 240_000, interval: 200 });
 
-  // The last child refuses.
+  // The last child saga's step is refused.
   await instances[0].ask('POST', '/batches', [...Array(childCount).keys(), -1]);
   for (let effects = 0; effects < 2 * childCount; effects += 3_500) {
     await pollValue('SELECT COUNT(*) AS value FROM effects').toBeGreaterThanOrEqual(effects);
@@ -36,6 +36,7 @@ it.each([
 
   const perChild = await rowsOf('SELECT COUNT(*) AS count, SUM(change) AS sum FROM effects GROUP BY n');
   expect(perChild.filter(({ count, sum }) => count !== 2 || sum !== 0)).toEqual([]);
-  // The nine children beside the one that refuses may be cancelled before their step commits.
+  // The nine child sagas that run concurrently with the refused child may be cancelled before their step
+  // commits.
   expect(perChild.length).toBeGreaterThanOrEqual(childCount - 9);
 });

@@ -13,11 +13,17 @@ interface ChildrenOptions<Context, Input, Results>
 
 export interface EachChildOptions<Context, Input, Results, Collects>
   extends ChildrenOptions<Context, Input, Results> {
-  /** The input of each child. It is evaluated until the children are stored, and not again. */
+  /**
+   * Returns the input of each child saga. It may be called repeatedly until the children are stored, but
+   * never afterwards.
+   */
   items(context: Context): Awaitable<readonly NoInfer<Input>[]>;
-  /** Children that have started and not ended, in all instances together. The default is 10. */
+  /** The maximum number of child sagas that run at the same time, across all instances. The default is 10. */
   readonly concurrency?: number | undefined;
-  /** A child that fails is compensated alone, and the others go on. Each result is then a `SettledChild`. */
+  /**
+   * If true, only the child saga that fails is compensated, and its siblings continue. Each result is then a
+   * `SettledChild`.
+   */
   readonly collectFailures?: Collects | undefined;
 }
 
@@ -67,7 +73,7 @@ const ownOptions = {
 
 export type ChildSagaStepKind = keyof typeof ownOptions;
 
-/** Throws `invalid_argument` for a mistake. */
+/** Validates the options of a step that runs child sagas. Throws `invalid_argument` if they are invalid. */
 export function checkChildSagaStepConfig(
   subject: string,
   method: ChildSagaStepKind,

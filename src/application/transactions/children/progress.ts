@@ -10,7 +10,9 @@ import type { TransactionRecord } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { readChildren, readChildSagaFamily } from './rows.ts';
 
-/** The details of a saga with those of some of its descendants. Each level shows fewer children. */
+/**
+ * Returns the details of a saga and of some of its descendants. Each deeper level includes fewer child sagas.
+ */
 export async function sagaDetailsWithChildren(
   log: TransactionLog,
   database: Queryable,
@@ -37,7 +39,9 @@ export async function sagaDetailsWithChildren(
   return { ...details, steps };
 }
 
-/** The first child that failed, those that have been active the longest, and then the latest. */
+/**
+ * Selects the child sagas to show: the first that failed, then the longest-running, and then the most recent.
+ */
 function shownPositions(
   { firstFailedPosition, active, startedCount }: ChildSagaFamily,
   count: number,

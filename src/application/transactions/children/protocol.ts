@@ -1,8 +1,8 @@
 /**
- * The protocol between a parent saga and its children. A child needs permission from its family (the shared
- * record of one step's children) to take an irreversible step or to abort, and reports when it has ended.
- * Permission is given under the lock of the whole tree, so of a pivot in one child and an abort in another,
- * the first request wins.
+ * The protocol between a parent saga and its child sagas. A child needs permission, recorded in its
+ * `ChildSagaFamily` (the shared record of one step's children), to take an irreversible step or to abort, and
+ * reports when it has ended. Permission is given while the whole tree of sagas is locked, so if one child
+ * requests an irreversible step and another requests an abort, the first request wins.
  */
 import { must } from '../../../foundation/std/index.ts';
 import {
@@ -35,8 +35,8 @@ import { isCancelling } from '../core/saga.ts';
 import type { SagaTree } from './tree.ts';
 
 /**
- * Handles a child's request for a permission, or its report that it has ended. The child is left due to run,
- * unless it has to wait.
+ * Handles a child saga's request for a permission, or its report that it has ended. Afterwards the child is
+ * scheduled to run, unless it has to wait.
  */
 export async function handleChildRequest(tree: SagaTree, child: TransactionRecord): Promise<void> {
   const link = parentLinkOf(child);
@@ -137,8 +137,8 @@ async function answerAbort(
 }
 
 /**
- * Aborts the ancestors of `member`, up to the root or to one whose failure is collected. Returns false, and
- * changes nothing, if any of them is past a pivot.
+ * Aborts the ancestors of `member`, up to the root saga or to a saga that runs with `collectFailures`.
+ * Returns false, and changes nothing, if any of these sagas is past a pivot (an irreversible step).
  */
 async function abortUpwards(
   tree: SagaTree,

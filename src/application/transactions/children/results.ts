@@ -6,7 +6,9 @@ import { limits } from '../limits.ts';
 import type { StoredStepResult } from '../values.ts';
 import { readChildren, splitIntoBatches } from './rows.ts';
 
-/** The results of a child's steps by name. `path` says where they stand in the parent's result. */
+/**
+ * Returns the results of a child saga's steps by name. `path` is their location within the parent's result.
+ */
 export function resultOfChild(
   { steps }: TransactionRecord,
   path: readonly string[] = [],

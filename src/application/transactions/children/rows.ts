@@ -42,7 +42,7 @@ export async function readChildren(
   return ids.map((id) => found.get(id) as TransactionRecord);
 }
 
-/** Splits a list into the portions of one statement each. */
+/** Splits a list into batches that each fit into one SQL statement. */
 export function* splitIntoBatches<T>(list: readonly T[], lengthMax: number): Generator<T[]> {
   for (let start = 0; start < list.length; start += lengthMax) yield list.slice(start, start + lengthMax);
 }

@@ -24,7 +24,7 @@ interface ChildrenStepParts {
   readonly plan: ChildSagaStepConfig;
   /** The context of the step's functions. */
   readonly given: { readonly input: unknown };
-  /** Calls those functions, and turns what they throw into an outcome. */
+  /** Calls the step's user-supplied functions, and converts an error that they throw into a step outcome. */
   evaluate<T>(work: () => Promise<T>): Promise<T | StepOutcome>;
 }
 
@@ -36,7 +36,10 @@ export class ChildSagaStepRunner {
     this.#parts = parts;
   }
 
-  /** Returns the step's outcome, or the change with which the parent begins to wait. */
+  /**
+   * Returns the step's outcome, or a change to the saga tree that suspends the parent until its child sagas
+   * end.
+   */
   async attempt(): Promise<StepOutcome | SagaTreeChange> {
     const { context, log, parent, plan } = this.#parts;
     const familyId = currentStep(parent)?.familyId;
@@ -96,7 +99,7 @@ export class ChildSagaStepRunner {
     }
 
     return async (tree, draft) => {
-      // A failover may have lost some of those statements.
+      // A database failover may have lost some of the earlier inserts of child sagas.
       await tree.checkStored(firstIds);
       await suspendUntilChildSagasEnd(tree, draft, {
         ...structuredClone(family),

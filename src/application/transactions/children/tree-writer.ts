@@ -22,7 +22,10 @@ interface TreeRequest {
 interface TreeWriterParts {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
-  /** Takes the leases of as many of these due sagas as the coordinator has room for, and returns those. */
+  /**
+   * Takes the leases of as many of these due sagas as the coordinator has capacity for, and returns the sagas
+   * that it claimed.
+   */
   claimAll(drafts: readonly TransactionRecord[], nowMs: number): readonly TransactionRecord[];
   stored(record: TransactionRecord, before: TransactionRecord): void;
   run(record: TransactionRecord): void;
@@ -31,7 +34,10 @@ interface TreeWriterParts {
 /** Applies the changes to each tree of sagas in batches, and continues the sagas that become due. */
 export class SagaTreeWriter {
   readonly #parts: TreeWriterParts;
-  /** By the id of the root, while the tree has changes that are not stored yet. */
+  /**
+   * The queue of pending changes for each tree of sagas, by the id of its root. An entry exists only while
+   * the tree has unsaved changes.
+   */
   readonly #queues = new Map<string, { readonly batcher: RowBatcher<TreeRequest>; length: number }>();
 
   constructor(parts: TreeWriterParts) {

@@ -44,13 +44,19 @@ export interface WithinTransactionOptions {
 }
 
 export interface StartOptions extends WithinTransactionOptions {
-  /** A repeated call with this key refers to the first transaction. Another input is `already_exists`. */
+  /**
+   * An idempotency key. A repeated call with this key refers to the first transaction, and fails with
+   * `already_exists` if its input differs.
+   */
   readonly key?: string | undefined;
   /** The user on whose behalf the transaction runs. */
   readonly startedBy?: string | undefined;
 }
 
-/** Starts and controls the transactions of one definition. An unknown id is `not_found`. */
+/**
+ * Starts and controls the transactions of one definition. Its methods reject with `not_found` for an unknown
+ * id.
+ */
 export interface TransactionClient<Input, Results, Signals = unknown> {
   /** Starts a transaction and returns its id once that is durable. */
   start(input: Input, options?: StartOptions): Promise<string>;
@@ -58,7 +64,10 @@ export interface TransactionClient<Input, Results, Signals = unknown> {
   wait(id: string, options?: WaitOptions<Results>): Promise<Results>;
   /** Starts a transaction and waits for it. */
   run(input: Input, options?: Omit<StartOptions, 'tx'> & WaitOptions<Results>): Promise<Results>;
-  /** Ends a `waitFor` step. Returns false if that has timed out, or has received a different payload. */
+  /**
+   * Sends the signal that a `waitFor` step waits for. Returns false if the step has timed out, or has
+   * received a different payload.
+   */
   signal<Name extends keyof Results & string>(
     id: string,
     name: Name,
@@ -150,7 +159,10 @@ export class TransactionCoordinator {
     return this.#request(await this.log.get(id), undefined, cancelTransactionRecord);
   }
 
-  /** Makes the next attempt at a failing step now. Returns false if no step is failing. */
+  /**
+   * Retries the failing step immediately, without waiting for its backoff. Returns false if no step is
+   * failing.
+   */
   async retry(id: string): Promise<boolean> {
     return this.#request(await this.log.get(id), undefined, (draft, nowMs) => {
       if (draft.failures > 0) wakeTransaction(draft, nowMs);

@@ -41,7 +41,9 @@ export class TransactionLog {
   readonly isSqlite: boolean;
   /** The transactions without a parent. */
   readonly roots: TransactionRecordTable;
-  /** These two tables exist only if a saga of the service has children. */
+  /**
+   * The tables of child sagas and of their shared records exist only if a saga of the service has children.
+   */
   readonly children: TransactionRecordTable;
   readonly familiesTable: string;
   readonly #tables: readonly TransactionRecordTable[];
@@ -130,7 +132,7 @@ export class TransactionLog {
     return draft;
   }
 
-  /** Rejects with `not_found`. */
+  /** Returns the transaction's record. Rejects with `not_found` if the id is unknown. */
   async get(id: string, tx?: Queryable): Promise<TransactionRecord> {
     const [record] = await this.find([id].filter(isTransactionId), tx);
     if (record === undefined) throw transactionNotFoundError(id);
@@ -168,8 +170,9 @@ export class TransactionLog {
   }
 
   /**
-   * A local step cannot renew its lease, because that write would conflict with its own. On PostgreSQL its
-   * transaction holds an advisory lock instead. On SQLite its write lock keeps other coordinators out.
+   * Keeps other coordinators from taking over during a local step, which cannot renew its lease because the
+   * renewal would conflict with the step's own database transaction. On PostgreSQL that transaction holds an
+   * advisory lock instead. On SQLite its write lock is enough.
    */
   async holdDuring(tx: Queryable, id: string): Promise<void> {
     if (this.isSqlite) return;
@@ -196,7 +199,7 @@ export class TransactionLog {
     const cutoff = Math.floor(beforeMs);
     const count = limits.removalsMax;
 
-    // An idle coordinator does not write.
+    // Checks with a read first, so that an idle coordinator makes no database writes.
     if ((await this.#query(oldest, [cutoff, 1])).length === 0) return false;
 
     // A root saga is deleted last, because its children are found through it.

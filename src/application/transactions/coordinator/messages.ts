@@ -3,7 +3,10 @@ import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { describeUnstoredResultFields } from '../values.ts';
 
-/** Logs what an operator should know about a stored change. `thrown` has the stack that the record lacks. */
+/**
+ * Logs what an operator should know about a stored change. `thrown` is the original error, which supplies the
+ * stack trace that the record lacks.
+ */
 export function logTransactionChange(
   log: Logger,
   record: TransactionRecord,

@@ -33,7 +33,7 @@ export class TransactionOutcomeWaiters {
     for (const listener of this.#listeners.get(record.id) ?? []) listener(record);
   }
 
-  /** Resolves with the version that has committed or has reached `until`. */
+  /** Resolves with the transaction's record once it has committed or has completed the step `until`. */
   async wait(
     known: TransactionRecord,
     options: WaitOptions<Record<string, unknown>>,
@@ -66,7 +66,10 @@ export class TransactionOutcomeWaiters {
     throw new TransactionError(record.id, { code: 'deadline_exceeded', message });
   }
 
-  /** Resolves with the first version that is ready, or with the newest one at `endMs`. */
+  /**
+   * Resolves with the first version of the record that satisfies the wait, or with the newest version at
+   * `endMs`.
+   */
   #watch(
     known: TransactionRecord,
     isReady: (record: TransactionRecord) => boolean,
@@ -103,7 +106,8 @@ export class TransactionOutcomeWaiters {
         if (clock.nowMs() >= endMs) return end();
         timer = later();
 
-        // While this instance keeps storing new versions, the log has nothing newer to tell.
+        // The read is skipped while this instance keeps storing new versions of the record, because the log
+        // cannot have a newer version.
         const skipsRead = isReading || hasAdvancedHere;
         hasAdvancedHere = false;
         if (skipsRead) return;

@@ -1,4 +1,7 @@
-/** Updates a transaction record with what only this program's definition of the transaction knows. */
+/**
+ * Updates a stored transaction record with information that is available only from the transaction's
+ * definition in this process.
+ */
 import { decodeOutput, withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
@@ -76,7 +79,8 @@ export function claimTransaction(
   draft.epoch += 1;
   markFinalSteps(draft, plan.definition);
 
-  // The defaults are stored, so that one such as a random id is the same for every step.
+  // The input's default values are stored, so that a generated default such as a random id is the same for
+  // every step.
   const isNew = draft.version === 1;
   const input = isNew
     ? draft.input

@@ -1,4 +1,4 @@
-/** Turns the stored results of a saga's steps into what its code gets. */
+/** Converts the stored results of a saga's steps into the values that the saga's code receives. */
 import { decodeOutput, toJsonQuickly, withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import { childSagasOf, type SettledChild } from '../children/define.ts';
 import type { TransactionRecord } from '../core/record.ts';

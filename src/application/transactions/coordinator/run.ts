@@ -48,7 +48,7 @@ export interface TransactionRunDependencies {
   /** Called with every version that the run has stored, and with what the latest attempt threw. */
   stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void;
   isStopped(): boolean;
-  /** Whether the next step of this saga is left to another instance. */
+  /** Whether this coordinator should release the saga, so that another instance runs its next step. */
   handsBack(record: TransactionRecord): boolean;
 }
 
@@ -58,7 +58,10 @@ export class FencedError extends Error {}
 /** Rolls back a local step whose saga was cancelled while it ran. */
 class Cancelled extends Error {}
 
-/** After another writer's change, the step runs again under a renewed lease, unless it was cancelled. */
+/**
+ * After another writer has changed the record, the step runs again under a renewed lease, unless the saga was
+ * cancelled.
+ */
 const resumeAfterChange: TransactionRecordMutator = (draft, nowMs) => {
   if (isCancelling(draft)) advanceSaga(draft, nowMs);
   else leaseTransaction(draft, nowMs);
@@ -198,8 +201,8 @@ export class TransactionRun {
           if (isCancelling(draft)) throw new Cancelled();
           this.#settle(draft, outcome, nowMs);
         });
-        // A repeated run often follows a signal that has changed the record, perhaps one that the step itself
-        // sends. So it checks the version before it commits.
+        // A retried database transaction often follows a signal that has changed the record, perhaps a signal
+        // that the step itself sends. So a retry checks the record's version before it commits.
         if (runCount > 1 || this.#hasHadVersionConflict) return log.change(this.#record, change, tx);
         return log.changeAtCommit(this.#record, change, tx);
       });
@@ -262,8 +265,8 @@ export class TransactionRun {
   }
 
   /**
-   * Preparing in order means that transactions with the same participants queue for locks and do not
-   * deadlock.
+   * Participants are prepared in order, so that transactions with the same participants queue for locks and
+   * do not deadlock.
    */
   async #collectVotes(): Promise<ParticipantVotes> {
     const { steps } = this.#record;

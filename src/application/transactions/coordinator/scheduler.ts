@@ -61,7 +61,8 @@ export class TransactionScheduler {
       isStopped: () => this.#state === 'closed',
       handsBack: (record) => this.#state !== 'open' && !options.isAwaited(rootIdOf(record)),
     };
-    // A run gives its lease up when its step ends.
+    // There is nothing to release here, because each running transaction releases its own lease when its step
+    // ends.
     this.#drain = drainWithService(context, { finish: () => this.#finish(), release: async () => {} });
 
     this.#poller = new BackgroundPoller(context, recoveryPollOptions(limits.pollMs), () => this.#poll());

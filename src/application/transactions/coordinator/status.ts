@@ -10,7 +10,10 @@ import {
 import { mayOperatorAbortSaga, maySkipStep } from '../core/resolution.ts';
 import { currentStep } from '../core/saga.ts';
 
-/** The status that any holder of the id may see. It contains no input, results or error messages. */
+/**
+ * The status that anyone who knows the transaction's id may see. It contains no input, results or error
+ * messages.
+ */
 export interface TransactionStatus {
   readonly id: string;
   readonly name: string;
@@ -49,7 +52,7 @@ export interface TransactionDetails extends TransactionStatus {
   readonly resolutions?: readonly OperatorResolution[] | undefined;
 }
 
-/** The counts of a step's children, and the details of a few: the failed, the active and the latest. */
+/** The counts of a step's child sagas, and the details of a few failed, active and recent children. */
 export interface ChildrenProgress {
   readonly total: number;
   readonly started: number;

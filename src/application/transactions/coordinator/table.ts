@@ -21,7 +21,7 @@ const notNullViolation = '23502';
 /** A table of transaction records, which are written by compare-and-set on their version. */
 export class TransactionRecordTable {
   readonly name: string;
-  /** Writes outside a transaction, which share their commits. */
+  /** Batchers for writes outside a database transaction. The writes of one batch share a commit. */
   readonly inserts: RowBatcher<NewTransactionRow>;
   readonly updates: RowBatcher<TransactionRecord>;
   readonly #isSqlite: boolean;
@@ -30,7 +30,7 @@ export class TransactionRecordTable {
     this.name = name;
     this.#isSqlite = database.status().system === 'sqlite';
 
-    // Every write of a record may begin or renew a lease.
+    // Record writes get the priority of lease writes, because each may begin or renew a lease.
     const urgent = bookkeeping(database, 'lease');
     this.inserts = new RowBatcher(clock, (rows) => this.insert(urgent, rows));
     this.updates = new RowBatcher(clock, (records) => this.update(urgent, records));
@@ -46,7 +46,7 @@ export class TransactionRecordTable {
     return rows.map(({ data }) => JSON.parse(data));
   }
 
-  /** Returns the ids of the rows whose id and key were new. */
+  /** Inserts the rows whose id and idempotency key are both new, and returns their ids. */
   insert(executor: TransactionLogExecutor, rows: readonly NewTransactionRow[]): Promise<Set<string>> {
     const text = `INSERT INTO ${this.name} (${insertedColumns})
       VALUES ${rows.map(() => '(?,?,?,?,?,?,?,?)').join(',')} ON CONFLICT DO NOTHING RETURNING id`;
@@ -54,7 +54,10 @@ export class TransactionRecordTable {
     return this.#writtenIds(executor, text, values);
   }
 
-  /** Returns the ids of the records whose previous version was stored. */
+  /**
+   * Updates each record whose stored version is exactly one lower, and returns the ids of the updated
+   * records.
+   */
   update(executor: TransactionLogExecutor, records: readonly TransactionRecord[]): Promise<Set<string>> {
     const number = this.#isSqlite ? '?' : '?::bigint';
     const row = `(?,${number},?,${number},${number},?)`;
@@ -105,7 +108,9 @@ export class TransactionRecordTable {
     return rows;
   }
 
-  /** A row that it inserts has -1 in `created`. */
+  /**
+   * Builds the upsert statement. If it inserts a row instead of updating one, that row has -1 in `created`.
+   */
   #upsertSql(version: string): string {
     return `INSERT INTO ${this.name} AS stored (${insertedColumns}) VALUES (NULL, -1, ?,?,?,?,?,?)
       ON CONFLICT (id) DO UPDATE SET version = ${version}, state = excluded.state, due = excluded.due,

@@ -1,4 +1,7 @@
-/** The state changes of child sagas and their parent when a relative is aborted, cancelled or finished. */
+/**
+ * The state changes of child sagas and their parent when another saga of the same tree is aborted, cancelled
+ * or finished.
+ */
 import { must } from '../../../foundation/std/index.ts';
 import {
   backOffTransaction,
@@ -38,7 +41,10 @@ export function denyChildSagaAbort(child: TransactionRecord, nowMs: number): voi
   backOffTransaction(child, nowMs);
 }
 
-/** Makes a child compensate its steps and report again, whether it is running or has ended. */
+/**
+ * Makes a child saga compensate its steps and then report its end to its parent, whether it is still running
+ * or has already ended.
+ */
 export function cancelChildSaga(child: TransactionRecord, nowMs: number): void {
   parentLinkOf(child).isAbortGranted = true;
   child.isCancelled = true;
@@ -60,8 +66,8 @@ export function abortParentSaga(parent: TransactionRecord, cause: Failure, nowMs
 }
 
 /**
- * Releases a parent's lease until its children have ended. The attempt count is reset, so the iterations of a
- * loop do not use up `attemptsMax`.
+ * Releases a parent saga's lease until its child sagas have ended. The attempt count is reset, so the
+ * iterations of a loop do not use up `attemptsMax`.
  */
 export function markWaitingForChildSagas(parent: TransactionRecord, familyId: string): void {
   const step = must(currentStep(parent), 'a step with children');

@@ -15,7 +15,7 @@ export interface ChildSagaFamily {
   failedCount: number;
   /** The children that are running or being compensated, and have not reported their end. */
   active: number[];
-  /** The active children that may take a step that cannot be undone. */
+  /** The positions of the active child sagas that have permission to take an irreversible step. */
   pivotHolders: number[];
   /** Set once a finished child, or the parent itself, has taken a step that cannot be undone. */
   isIrreversible: boolean;
@@ -40,7 +40,7 @@ export const hasCompensatedAllChildren = (family: ChildSagaFamily): boolean =>
 
 const hasRoom = (family: ChildSagaFamily): boolean => family.active.length < family.concurrency;
 
-/** Makes as many new children active as there is room for, and returns their positions. */
+/** Activates as many new child sagas as the concurrency limit allows, and returns their positions. */
 export function takeChildrenToStart(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
 
@@ -51,7 +51,7 @@ export function takeChildrenToStart(family: ChildSagaFamily): number[] {
   return family.active.slice(activeCount);
 }
 
-/** Makes children that have ended active again, the last first, and returns their positions. */
+/** Reactivates finished child sagas for compensation, in reverse order, and returns their positions. */
 export function takeChildrenToCompensate(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
 

@@ -17,7 +17,7 @@ export type ParticipantAction =
   /** Repeats the response that the stored record implies. */
   | { readonly type: 'repeat' }
   | { readonly type: 'late' }
-  /** The protocol cannot lead here, unless a database has lost data. */
+  /** The request contradicts the stored state, which is possible only if a database has lost data. */
   | { readonly type: 'conflict' };
 
 const apply = (state: ParticipationState): ParticipantAction => ({ type: 'apply', state });

@@ -22,8 +22,8 @@ export interface TransactionRecord {
   updatedMs: number;
   version: number;
   /**
-   * The fencing token. Every claim increments it, and an owner writes only while it has the value of that
-   * owner's claim.
+   * The fencing token. Every claim increments it, and an owner may write only while it still has the value
+   * that the owner's claim set.
    */
   epoch: number;
   /** Whether an owner is executing an attempt. Its lease then ends at `dueMs`. */
@@ -33,8 +33,8 @@ export interface TransactionRecord {
    */
   dueMs: number | null;
   /**
-   * Written once, except in a child and as `mayAbortedSagaStillCommit` says. A saga is compensated after
-   * `abort`.
+   * The outcome. It is written once, except in a child saga and in the case that `mayAbortedSagaStillCommit`
+   * detects. A saga is compensated after `abort`.
    */
   decision?: 'commit' | 'abort';
   /** Why the transaction was aborted. */
@@ -63,7 +63,10 @@ export interface ParentLink {
   isPivotGranted?: boolean;
   /** Until this is set, the child's decision to abort is only a request. */
   isAbortGranted?: boolean;
-  /** The parent was past its pivot when the child started, so refusals are retried. */
+  /**
+   * The parent was past its pivot (its irreversible step) when the child started, so the child retries
+   * refused steps instead of aborting.
+   */
   mustSucceed?: boolean;
 }
 
@@ -95,7 +98,10 @@ export type StepState =
 export interface StepRecord {
   readonly name: string;
   readonly kind: StepKind;
-  /** A step with children counts as a pivot for as long as any of them is past its own pivot. */
+  /**
+   * A step that runs child sagas counts as a pivot (an irreversible step) for as long as any child is past
+   * its own pivot.
+   */
   isPivot?: boolean | undefined;
   /** Set once the step's children are stored. */
   familyId?: string;
@@ -106,7 +112,7 @@ export interface StepRecord {
   compensationAttempts?: number;
   /** The step has had an effect, or may have had one, that has not been compensated. */
   hasEffect?: boolean;
-  /** An attempt was cut off, by a timeout for example, and so did not report whether it took effect. */
+  /** An attempt was interrupted, by a timeout for example, so it is unknown whether it took effect. */
   isInDoubt?: boolean;
   result?: unknown;
   /** The fields of the result that could not be stored. */
@@ -167,7 +173,7 @@ export function leaseTransaction(record: TransactionRecord, nowMs: number): void
   record.dueMs = nowMs + limits.leaseMs;
 }
 
-/** Gives the lease up. The transaction then takes no memory until it is due. */
+/** Releases the lease. The transaction then uses no memory in the coordinator until it is due. */
 export function releaseLeaseUntil(record: TransactionRecord, dueMs: number | null): void {
   record.isLeased = false;
   record.dueMs = dueMs;
@@ -189,8 +195,8 @@ export function finishTransaction(record: TransactionRecord, nowMs: number): voi
 }
 
 /**
- * Makes a waiting transaction without a lease due now. The owner of a leased one notices the change with its
- * next write.
+ * Makes a waiting transaction due now if it has no lease. If it is leased, its owner notices the change with
+ * its next write.
  */
 export function wakeTransaction(record: TransactionRecord, nowMs: number): void {
   if (!record.isLeased && record.finishedMs === undefined) record.dueMs = nowMs;
@@ -206,7 +212,10 @@ export const isPastPivot = ({ steps, parent }: TransactionRecord): boolean =>
 export const hasUncompensatedStepEffect = ({ isFinal, kind, hasEffect }: StepRecord): boolean =>
   isFinal === true && kind !== 'remote' && hasEffect === true;
 
-/** Whether a final step has taken effect or still may. A local one in flight can be rolled back. */
+/**
+ * Whether a final step (a trailing step without compensation) has taken effect or still may. A local step in
+ * flight does not count, because it can be rolled back.
+ */
 export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean =>
   steps.some(hasUncompensatedStepEffect) ||
   steps.some(

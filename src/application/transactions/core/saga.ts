@@ -1,7 +1,8 @@
 /**
  * The transitions of a saga (Garcia-Molina and Salem, "Sagas", 1987). An attempt is stored before it is made,
- * in the same write as the outcome of the previous one. So the log always names every step that may have had
- * an effect, and a cancellation is ordered against the pivot.
+ * in the same write as the outcome of the previous attempt. So the log always names every step that may have
+ * had an effect, and a cancellation is stored either before or after the start of the pivot (the irreversible
+ * step).
  */
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
@@ -28,7 +29,9 @@ export type StepOutcome =
   /** The last step has taken effect after all, and its participant cannot compensate it. */
   | ({ readonly type: 'kept' } & Pick<StepRecord, 'result' | 'lost'>)
   | { readonly type: 'skipped' }
-  /** The compensation of a step with children is over, and an effect of one of them remains. */
+  /**
+   * The compensation of a step with child sagas has ended, but an effect of some child could not be undone.
+   */
   | { readonly type: 'abandoned' }
   | { readonly type: 'wait'; readonly untilMs: number | null }
   /**
@@ -40,12 +43,15 @@ export type StepOutcome =
   | {
       readonly type: 'failed';
       readonly error: string;
-      /** The step's own limit, if it sets one. */
+      /** The step's own limit on attempts, if it sets a limit. */
       readonly attemptsMax: number | undefined;
       /** Set if the error says whether the attempt has reached the other side. */
       readonly reach?: AttemptDeliveryStatus | undefined;
     }
-  /** This program does not have the step. Another instance may, during a deployment. */
+  /**
+   * This process's definition of the saga lacks the step. During a rolling deployment, another instance may
+   * have it.
+   */
   | { readonly type: 'missing'; readonly error: string };
 
 const interruption = 'The coordinator stopped during the attempt.';
@@ -62,7 +68,10 @@ export function currentStep({ decision, steps }: TransactionRecord): StepRecord 
   return steps.find(({ state }) => state !== 'done' && state !== 'skipped');
 }
 
-/** Whether a refusal of the current step aborts the saga. After the pivot it is retried like any failure. */
+/**
+ * Whether a refusal of the current step aborts the saga. After the pivot (the irreversible step), a refused
+ * step is retried like any failed step.
+ */
 export function canStepRefusalAbortSaga(record: TransactionRecord): boolean {
   if (record.decision !== undefined || record.parent?.mustSucceed === true) return false;
   if (!isPastPivot(record)) return true;
@@ -99,7 +108,8 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
   const hasUsedAllAttempts = isLimited && step.attempts >= attemptsMax;
 
   if (interruptions < limits.interruptionsMax && !hasUsedAllAttempts) {
-    // The sagas that shared the process resume at different times, so that they do not crash together again.
+    // Jitter makes the sagas of the crashed process resume at different times, so that they do not crash
+    // together again.
     const jitterMs = Number.parseInt(record.id.slice(0, 6), 16) % limits.backoffMsMax;
     releaseLeaseUntil(record, nowMs + jitterMs);
   } else if (isLimited && mayGiveUp(record, step)) {
@@ -181,8 +191,8 @@ function settleRefusal(
     fail(record, `An earlier attempt may have taken effect. This one was refused: ${failure.message}`);
   } else if (canStepRefusalAbortSaga(record)) {
     step.error = failure.message;
-    // A participant's refusal applies to all attempts. A step with other code may have had an effect in an
-    // earlier attempt.
+    // A remote participant's refusal covers all attempts. Any other step may have taken effect in an earlier
+    // attempt, unless its refusal is conclusive.
     if (step.kind === 'remote' || outcome.isConclusive === true) step.hasEffect = false;
     step.isInDoubt = false;
     markSagaAborted(record, { ...failure, step: step.name });
@@ -192,7 +202,8 @@ function settleRefusal(
 }
 
 /**
- * Stores a signal, also before its step is reached. Returns false if it is too late, or another came first.
+ * Stores a signal, even before its step is reached. Returns false if it is too late, or if a signal with a
+ * different payload came first.
  */
 export function storeSagaSignal(
   record: TransactionRecord,
@@ -210,7 +221,7 @@ export function storeSagaSignal(
   return true;
 }
 
-/** Moves on to the next attempt, wait or end. */
+/** Advances the saga to its next state: another attempt, a wait, or its end. */
 export function advanceSaga(record: TransactionRecord, nowMs: number): void {
   if (isCancelling(record)) markSagaAborted(record, causeOfAbort(record, cancellationFailure), 'cancelled');
   const step = currentStep(record);
@@ -293,7 +304,10 @@ export function postponeAttempt(record: TransactionRecord, error: string, nowMs:
 export const mayHaveIrreversibleEffect = ({ kind, isPivot, isFinal, hasEffect }: StepRecord): boolean =>
   kind === 'step' && (isPivot === true || isFinal === true) && hasEffect === true;
 
-/** If a step would leave an effect behind, only an explicit `attemptsMax` lets the saga give up. */
+/**
+ * Returns the attempt limit. If aborting would leave a step's effect uncompensated, attempts are unlimited
+ * unless `attemptsMax` is set explicitly.
+ */
 const attemptsMaxOf = ({ steps }: TransactionRecord, ownMax: number | undefined): number =>
   ownMax ?? (steps.some(hasUncompensatedStepEffect) ? Number.POSITIVE_INFINITY : limits.attemptsMax);
 
@@ -307,7 +321,10 @@ function giveUp(record: TransactionRecord, { name }: StepRecord): void {
   markSagaAborted(record, causeOfAbort(record, { code: 'unavailable', message, step: name }));
 }
 
-/** Returns the cause, or one that makes the saga end as `abandoned` if an effect may remain. */
+/**
+ * Returns `cause`, unless a step's effect may remain uncompensated. In that case returns a failure that makes
+ * the saga end as `abandoned`.
+ */
 function causeOfAbort({ steps }: TransactionRecord, cause: Failure): Failure {
   const lasting = steps.find(hasUncompensatedStepEffect);
   if (lasting === undefined) return cause;

@@ -14,7 +14,10 @@ import {
   type TransactionRecord,
 } from './record.ts';
 
-/** The participants are prepared in order. `prepared` of them voted yes, and then the next one did not. */
+/**
+ * The votes of the participants, which are prepared in order. The first `prepared` participants voted yes,
+ * and the next participant, if any, did not.
+ */
 export interface ParticipantVotes {
   readonly prepared: number;
   readonly failure?: Failure | undefined;
@@ -47,7 +50,7 @@ export function decideFromVotes(record: TransactionRecord, votes: ParticipantVot
   leaseTransaction(record, nowMs);
 }
 
-/** The participants that have yet to hear the decision. */
+/** The participants that have not yet acknowledged the decision. */
 export const uninformedParticipants = ({ steps }: TransactionRecord): string[] =>
   steps.filter(({ state }) => state !== 'committed' && state !== 'skipped').map(({ name }) => name);
 

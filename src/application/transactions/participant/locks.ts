@@ -12,14 +12,19 @@ import { limits } from '../limits.ts';
 import { transactionWaitDeadlineMs } from '../timing.ts';
 import type { HeldLocks } from '../wire.ts';
 
-/** Keeps a service's reads and writes from seeing one half of a two-phase commit. */
+/**
+ * Keeps a service's reads and writes from seeing a two-phase commit that only some participants have applied.
+ */
 export interface Guard<Tables = AnyTables> {
   /**
    * Waits for the outcome of every transaction that has locked one of the keys. Call it before reading, also
    * from a cache. Like `read` and `write` it rejects with `unavailable` at the request's deadline.
    */
   wait(keys: readonly string[]): Promise<void>;
-  /** For a read whose keys are in its result. It is repeated if any of them was locked when it began. */
+  /**
+   * Runs a read whose keys are known only from its result. The read is repeated if any of those keys was
+   * locked when it began.
+   */
   read<T>(read: () => Promise<T>, keysOf: (result: T) => readonly string[]): Promise<T>;
   /** Runs a serializable transaction while none of the keys is locked. */
   write<T>(keys: readonly string[], work: (tx: Transaction<Tables>) => Promise<T>): Promise<T>;
@@ -54,7 +59,10 @@ class Locked extends HoldfastError {
 export class ParticipantLocks implements Guard {
   readonly #database: Database<AnyTables>;
   readonly #plain: Kysely<AnyTables>;
-  /** A replica read sees every lock that was committed before it began, and spares the primary. */
+  /**
+   * Locks are read from a replica to reduce the load on the primary. Such a read sees every lock that was
+   * committed before it began.
+   */
   readonly #reader: Kysely<AnyTables>;
   readonly #clock: Clock;
   readonly #table: string;
@@ -125,7 +133,7 @@ export class ParticipantLocks implements Guard {
     await bookkeeping(tx).deleteFrom(this.#table).where('id', '=', id).where('step', '=', step).execute();
   }
 
-  /** Lists the holders, oldest first. */
+  /** Lists the transactions that hold locks, oldest first. */
   async list(id?: string): Promise<HeldLocks[]> {
     const all = this.#plain.selectFrom(this.#table);
     const rows = await (id === undefined ? all : all.where('id', '=', id))
@@ -163,7 +171,10 @@ export class ParticipantLocks implements Guard {
     return locks;
   }
 
-  /** Waits for these holders only, so that a stream of later transactions cannot starve a reader. */
+  /**
+   * Waits only for the current holders of these locks, so that a stream of later transactions cannot starve a
+   * reader.
+   */
   async #waitForRelease(locks: readonly Lock[], endMs: number): Promise<void> {
     const holders = new Set(locks.map(({ id }) => id));
     let held = locks;

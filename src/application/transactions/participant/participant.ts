@@ -28,7 +28,10 @@ import type { ParticipantLocks } from './locks.ts';
 interface Participation
   extends Pick<StepRequest, 'coordinator' | 'log' | 'id' | 'step' | 'action' | 'input'> {
   readonly state: ParticipationState;
-  /** Whether a handler has run, which is not so if the compensation or abort came first. */
+  /**
+   * Whether a handler has run. No handler runs if the compensation or abort arrived before the original
+   * request.
+   */
   readonly wasApplied?: boolean | undefined;
   readonly result?: unknown;
   readonly lost?: StoredStepResult['lost'];
@@ -147,7 +150,10 @@ export class TransactionParticipant {
     });
   }
 
-  /** Removes the records that their coordinators have forgotten. Returns whether more may be due. */
+  /**
+   * Removes the records of transactions that are no longer in their coordinator's log. Returns whether more
+   * records may be due.
+   */
   forget(): Promise<boolean> {
     return this.#forDue('<>', async (records, decisions) => {
       const gone = records.filter(({ id }) => decisions !== undefined && decisions[id] === undefined);
@@ -156,7 +162,10 @@ export class TransactionParticipant {
     });
   }
 
-  /** Releases a transaction's locks at an operator's request, unless its coordinator disagrees. */
+  /**
+   * Releases a transaction's locks at an operator's request, unless the requested outcome contradicts the
+   * coordinator's decision.
+   */
   async release(id: string, request: LockRelease): Promise<HeldLocks[]> {
     const held = await this.#locks.list(id);
     if (held.length === 0)
@@ -189,7 +198,8 @@ export class TransactionParticipant {
     await this.#locks.write([], async (tx) => {
       const latest = await this.#find(tx, id, step);
       const state = outcome === 'commit' ? 'committed' : 'aborted';
-      // Without `wasApplied`, a repeated commit does not call `after`.
+      // `wasApplied` is set to false, so that a repeated commit request does not call the action's `after`
+      // handler.
       if (latest !== undefined) await this.#store(tx, { ...latest, state, wasApplied: false, resolution });
       await this.#locks.release({ id, step }, tx);
     });
@@ -206,8 +216,8 @@ export class TransactionParticipant {
   }
 
   /**
-   * Queries the coordinators about a batch of due records, either the prepared ones or all others. `work`
-   * returns the records that remain.
+   * Queries the coordinators about a batch of due records: either the records in the prepared state, or those
+   * in any other state. `work` returns the records that remain.
    */
   async #forDue(
     comparison: '=' | '<>',

@@ -24,7 +24,7 @@ export const participantStepRequest = (phase, more) => ({
   ...more,
 });
 
-/** Tests sagas on a database engine. */
+/** Tests sagas on one kind of database (SQLite or PostgreSQL). */
 export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): void {
   it('runs steps of each kind, and compensates them in reverse order after a refusal', async () => {
     const start = await openTransactionFixture(newPlace, ['shop', 'bank']);
@@ -135,7 +135,7 @@ export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): v
   });
 }
 
-/** Tests participants and two-phase commit on a database engine. */
+/** Tests participants and two-phase commit on one kind of database (SQLite or PostgreSQL). */
 export function defineParticipantTests(newPlace: () => Promise<TestPlace>): void {
   it('deduplicates, refuses an action after its compensation, and requires the cluster key', async () => {
     const start = await openTransactionFixture(newPlace, ['bank']);

@@ -4,7 +4,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { defineApi, implement } from '../../api/index.ts';
 import { defineSaga, withDates } from '../index.ts';
 
-/** `stopsAt` names the place at which the saga was when that release was stopped. */
+/** `stopsAt` names the point that the saga had reached when the old release (d9fa2841) was stopped. */
 const Order = withDates(
   z.object({ stopsAt: z.string(), at: z.date(), cents: z.int().transform((n) => 2 * n) }),
 );

@@ -13,7 +13,10 @@ export interface TransactionFixtureParts {
   readonly transactions?: TransactionDefinitions;
   /** How far the instance's wall clock is ahead. */
   readonly aheadMs?: number;
-  /** An additional instance listens on its own port, which receives no calls. */
+  /**
+   * Whether this is an additional instance of the service. It listens on a separate port, which other
+   * services do not call.
+   */
   readonly isFurther?: boolean;
 }
 

@@ -15,7 +15,10 @@ import {
   drillProtocolVersion,
 } from './wire.ts';
 
-/** The host's side of a drill's clients, which run in a one-off container of the console's service. */
+/**
+ * Controls a drill's clients from the host machine. The clients run in a one-off container of the console's
+ * Compose service.
+ */
 export class RemoteDrillClients {
   readonly #process: ComposeProcess;
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
@@ -60,7 +63,7 @@ export class RemoteDrillClients {
     return Promise.race([response.promise as Promise<Result>, this.#ended]);
   }
 
-  /** Returns a system's `drill` with its code running in the container. */
+  /** Returns a proxy for a system's `drill` definition, whose code runs in the container. */
   drillOf(own: SystemDrill, start: Extract<DrillClientsCall, { method: 'start' }>): SystemDrill {
     const startClients = async ({ record }: DrillContext) => {
       this.#record = record;

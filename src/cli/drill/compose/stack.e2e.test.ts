@@ -59,7 +59,7 @@ it(
   'unpauses the container and removes the test data when Ctrl-C reaches its process group',
   async () => {
     const cli = drill('pause');
-    // The drill announces the fault before it pauses the container.
+    // The drill prints the fault before it pauses the container.
     await expect
       .poll(() => read('containers.json'), { timeout: testWaitTimeoutMs, interval: 10 })
       .toContain('paused');

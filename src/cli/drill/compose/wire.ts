@@ -1,8 +1,9 @@
 import type { ClientOperation } from '../../../operations/topology/index.ts';
 
 /**
- * The protocol between `holdfast drill --compose` and its clients, which run in a container because a host
- * may be unable to reach the others. It is one JSON object a line, on the container's standard streams.
+ * The protocol between `holdfast drill --compose` and its clients, which run in a container because the host
+ * may be unable to reach the stack's containers. It is one JSON object per line, on the container's standard
+ * streams.
  */
 
 /** If this variable is set to `drillProtocolVersion`, `holdfast drill` serves the protocol. */

@@ -6,7 +6,7 @@ import { DeskFixtureApi, NoteStoredEvent, RemindJob, StoreApi } from './contract
 
 export default implement(DeskFixtureApi, {
   uses: { store: StoreApi },
-  // The store has a table of the same name, with other columns.
+  // The `store` service has a table of the same name, with different columns.
   database: { migrations: ['CREATE TABLE notes (text TEXT NOT NULL)'] },
   consumers: {
     reminders: { on: NoteStoredEvent, handle: ({ payload }, { tx }) => tx.enqueue(RemindJob, payload) },

@@ -23,16 +23,16 @@ export function actionWarnings(
 }
 
 /**
- * Warns if no other instance can take over. It applies to services and the gateway, not to the other
- * servers.
+ * Warns if no other instance can take over. The warning applies only to services and the gateway, not to
+ * platform servers such as the registry.
  */
 function lonelyText(row: ProcessRow, rows: readonly ProcessRow[], meant: readonly ProcessRow[]): string[] {
   const { role, service, instance } = row;
   if (role !== 'service' && role !== 'gateway') return [];
   const siblings = rows.filter((other) => other.service === service);
   const serving = siblings.filter(({ state, weight }) => state === 'ready' && weight !== 0);
-  // Only the first targeted instance of a service gets a warning, because the earlier ones are running again
-  // by the time a later one stops.
+  // Only the first targeted instance of a service gets a warning, because the earlier instances are running
+  // again by the time a later instance stops.
   const isFirst = meant.find((other) => other.service === service) === row;
   if (serving.length !== 1 || serving[0] !== row || !isFirst) return [];
   const who =

@@ -3,7 +3,10 @@ const routine = /^(?:[\d-]+ [\d:.]+ )?(?:INFO|DEBUG) |^\{.*?"(?:log\.)?level":"(
 export interface StartupLogFilterOptions {
   /** The address of the collector, which starts last: a failed export to it is expected. */
   readonly collector: string | undefined;
-  /** The line that names the port is shown, for programs that read the output. */
+  /**
+   * Whether the `listening` log line, which names the port, is still shown for programs that parse the
+   * output.
+   */
   readonly keepsPort: boolean;
 }
 

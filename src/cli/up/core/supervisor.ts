@@ -37,7 +37,7 @@ export type SupervisorEffect =
   /** Replaces the timer that is set. */
   | { readonly kind: 'set-timer'; readonly delayMs: number }
   | { readonly kind: 'cancel-timer' }
-  /** Deregisters this incarnation, which can no longer do so itself. */
+  /** Deregisters this incarnation (one run of the process), which can no longer deregister itself. */
   | { readonly kind: 'deregister'; readonly incarnation: string }
   | { readonly kind: 'report'; readonly report: SupervisorReport };
 
@@ -98,7 +98,10 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   #incarnations = 0;
   #failures = 0;
   #sinceMs = 0;
-  /** How long the next incarnation must stay ready to pass probation, or 0 if there was no crash. */
+  /**
+   * How long the next run of the process must stay up after reporting ready before it counts as ready, or 0
+   * if there was no crash.
+   */
   #probationMs = 0;
   #lastExit: ProcessExit | undefined;
 
@@ -171,7 +174,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
 
   #start(atMs: number): SupervisorEffect[] {
     this.#wanted = true;
-    // A draining incarnation exits first, and `#ended` starts the next.
+    // If the previous process is still draining, it exits first, and `#ended` then starts the new process.
     if (this.#current !== undefined) return [];
     this.#failures = 0;
     return [{ kind: 'cancel-timer' }, ...this.#spawn(atMs)];

@@ -9,8 +9,8 @@ import type { SupervisedProcess } from './member.ts';
 
 /**
  * Acts on all processes concurrently, except for restarts, which are rolling so that a service with several
- * instances stays available. The next one stops only when the previous is ready and its callers have
- * discovered it.
+ * instances stays available. Each instance stops only when the previous instance is ready and its callers
+ * have discovered it.
  */
 export async function applyActionToAll(
   members: readonly SupervisedProcess[],
@@ -80,7 +80,7 @@ async function started(
   registry: SupervisedProcess | undefined,
 ): Promise<ControlActionResult> {
   const { instance } = member.spec;
-  // The previous incarnation may still be draining. Its exit is not the result of this action.
+  // The instance's previous process may still be draining. Its exit is not the result of this action.
   await member.until(({ pid }) => pid !== pidBefore && pid !== undefined, stopMaxMs);
   await member.until(({ state }) => state !== 'starting', limits.readyWaitMaxMs);
   // The wait also ends if the process exits meanwhile.

@@ -56,7 +56,7 @@ export type SupervisorLookup =
   | { readonly kind: 'silent'; readonly record: SupervisorPidRecord }
   /** The cluster key of this `up` is not available. `why` is one sentence. */
   | { readonly kind: 'locked'; readonly record: SupervisorPidRecord; readonly why: string }
-  /** The state is unknown: the run file is corrupt, and no `up` repairs it. */
+  /** The state is unknown: the pid file `up.json` is corrupt, and no running `up` repairs it. */
   | { readonly kind: 'unreadable'; readonly error: unknown };
 
 /** Finds the `up` that a data folder belongs to. */

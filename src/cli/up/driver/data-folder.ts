@@ -13,7 +13,10 @@ import { dirname, join } from 'node:path';
 import { isClusterKey } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 
-/** Makes the folders. Throws `failed_precondition` with one sentence when it cannot be written. */
+/**
+ * Creates the data folder and its subfolders. Throws `failed_precondition` with a one-sentence message if the
+ * folder is not writable.
+ */
 export function makeDataFolder(path: string): void {
   try {
     makeFolder(logsFolderOf(path));
@@ -22,7 +25,10 @@ export function makeDataFolder(path: string): void {
   }
 }
 
-/** Returns the key of a claimed folder, and creates it if it is missing. Throws with one sentence. */
+/**
+ * Returns the cluster key of a data folder that this process owns, and creates the key if it is missing.
+ * Errors have a one-sentence message for the user.
+ */
 export function openClusterKey(path: string): string {
   try {
     return clusterKeyOf(path);

@@ -31,8 +31,8 @@ export async function runDemos(systems: Topology['systems'], surroundings: DemoE
 }
 
 /**
- * Returns the path of the marker for a completed demo. It lies beside the demo data, to be removed with it,
- * and cannot clash with a service's folder, whose name has no dots.
+ * Returns the path of the marker file for a completed demo. It is stored beside the demo data, so that both
+ * are removed together. It cannot clash with a service's folder, whose name has no dots.
  */
 const markOf = (dataFolder: string, system: string): string =>
   join(dataFolder, 'data', `${system}.demo-complete`);

@@ -12,9 +12,9 @@ const bin = fileURLToPath(new URL('../../../../src/cli/bin.mjs', import.meta.url
 const namePattern = /^[a-z][a-z0-9-]*$/;
 
 /**
- * Runs `holdfast drill` as a child process, so that its clients do not load `up`. Resolves once the drill has
- * started. Rejects with `failed_precondition` and the child's message if it does not, and with
- * `invalid_argument` for a malformed drill or system name.
+ * Runs `holdfast drill` as a child process, so that the drill's clients do not slow down the `up` process.
+ * Resolves once the drill has started. Rejects with `failed_precondition` and the child's message if it does
+ * not start, and with `invalid_argument` for a malformed drill or system name.
  */
 export async function startDrill(
   { drill, system }: DrillRequest,

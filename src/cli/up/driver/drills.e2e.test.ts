@@ -57,7 +57,7 @@ it('streams drill events to early and late subscribers, including the abandonmen
 
 it('reports healed: false when the instances do not recover', async () => {
   const fleet = new ProcessFleet([], {} as never);
-  // A draining fleet never restarts its processes.
+  // Once draining has begun, the supervised processes are never restarted.
   await fleet.drain();
   await restart({ fleet });
   const { client, said } = control;

@@ -31,7 +31,10 @@ interface Held {
   hasVerdict: boolean;
   /** The client has released the drill, and its faults are being removed. */
   isOver: boolean;
-  /** Ends the drill of a process that hangs. A healthy one sends an event twice a second. */
+  /**
+   * The timer that ends the drill if the process running it hangs. A healthy process sends an event twice a
+   * second.
+   */
   readonly silence: NodeJS.Timeout;
 }
 
@@ -61,7 +64,10 @@ export class DrillCoordinator {
     if (why !== undefined) throw new HoldfastError('failed_precondition', why);
   }
 
-  /** Throws as `check` does. */
+  /**
+   * Starts a drill, which lasts while `response` stays open. Throws `failed_precondition` if no drill can
+   * start now.
+   */
   hold(request: DrillRequest, response: ServerResponse): void {
     this.check();
     const { silenceMaxMs = limits.drillSilenceMaxMs } = this.#options;

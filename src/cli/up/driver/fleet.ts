@@ -59,8 +59,9 @@ export class ProcessFleet {
   }
 
   /**
-   * Starts the engines, then the registry and the gateway, then all services at once. The collector and the
-   * console start once they no longer slow the others. Resolves when all are ready, or at the timeout.
+   * Starts the database servers (PostgreSQL and Redis), then the registry and the gateway, then all services
+   * at once. The collector and the console start once they no longer slow the other processes. Resolves when
+   * all processes are ready, or at the timeout.
    */
   async start(): Promise<void> {
     const engines = this.#of('engine');

@@ -21,7 +21,7 @@ export class CombinedProcessLog {
     this.#prefixes = logPrefixesOf(output, [supervisorLogName, ...names]);
   }
 
-  /** The file gets `lines`, and the terminal those that are `shown`. */
+  /** Writes `lines` to the process's log file, and the subset `shown` to the terminal. */
   lines(name: string, lines: readonly string[], shown = lines): void {
     this.#file(name).append(Date.now(), lines);
     const prefix = this.#prefixes.get(name) ?? `${name} | `;

@@ -37,9 +37,9 @@ export class SupervisedProcess {
   #child: ChildProcess | undefined;
   #isRetired = false;
   #timer: NodeJS.Timeout | undefined;
-  /** The output of the last incarnation that exited. */
+  /** The output of the most recent run of the process that exited. */
   #crashOutput = new CrashOutput();
-  /** Resolves when all output of the last exited incarnation has arrived. */
+  /** Resolves when all output has arrived from the most recent run of the process that exited. */
   #outputEnded: Promise<void> = Promise.resolve();
   #reported: Promise<void> = Promise.resolve();
 
@@ -58,7 +58,7 @@ export class SupervisedProcess {
     return this.#crashOutput.reason();
   }
 
-  /** Resolves when all of its output has arrived and its end is reported. */
+  /** Resolves when all of the process's output has arrived and its exit has been reported. */
   get quiet(): Promise<void> {
     return this.#reported;
   }
@@ -154,7 +154,8 @@ export class SupervisedProcess {
       });
       return;
     }
-    // A failed signal or message is not reported. The exit of the process is.
+    // A failure to send a signal or an IPC message is ignored, because the exit of the process is reported
+    // separately.
     child.on('error', () => {});
     this.#surroundings.guard.add(pid);
     child.once('exit', () => this.#exited(child, pid, output));

@@ -4,7 +4,7 @@ import { limits } from '../../limits.ts';
 /** The name under which `up` logs its own lines. */
 export const supervisorLogName = 'holdfast';
 
-/** What a line of `up` is about. */
+/** The service instance that a log line of `up` concerns. */
 export interface LoggedServiceInstance {
   readonly service: string;
   readonly instance: string;

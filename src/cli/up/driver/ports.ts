@@ -88,7 +88,8 @@ function* candidates(reserved: readonly PortRequest[]): Generator<number> {
 
 async function describe({ spec, port, code }: Attempt<PortRequest>, config?: string): Promise<string> {
   const { service } = spec;
-  // An engine's ports are stored in its data folder, so changing the config would not help for those.
+  // The ports of PostgreSQL and Redis are stored in their data folder, so changing the config would not
+  // change those ports.
   const way = config ? `give ${service} another port in ${config}` : `choose another --data for ${service}`;
   if (code === 'EACCES') return `Port ${port} needs privileges that this user lacks: ${way}.`;
   if (code !== 'EADDRINUSE') return `Port ${port} cannot be listened on (${code}): ${way}.`;

@@ -89,7 +89,9 @@ export function writeSupervisorPidFile(folder: string, record: SupervisorPidReco
   return true;
 }
 
-/** Rewrites the run file whenever it is removed or corrupted, until the returned function is called. */
+/**
+ * Rewrites the pid file `up.json` whenever it is removed or corrupted, until the returned function is called.
+ */
 export function maintainSupervisorPidFile(folder: string, record: SupervisorPidRecord): () => void {
   const timer = setInterval(() => {
     try {
@@ -114,8 +116,8 @@ export function releaseDataFolder(folder: string, id: string): void {
 }
 
 /**
- * Removes the run record of the dead `up` with id `deadId`. If another `up` has replaced the record
- * meanwhile, that newer record is restored.
+ * Removes the pid file of the dead `up` with id `deadId`. If another `up` has replaced the file meanwhile,
+ * that newer file is restored.
  */
 function setAside(folder: string, deadId: string | undefined, ownId: string): boolean {
   const aside = `${supervisorPidFilePath(folder)}.${ownId}.dead`;

@@ -10,9 +10,15 @@ import { inspectClockVariable, PausableClock } from './pausable-clock.ts';
 
 const preload = new URL(`./preload${extname(import.meta.url)}`, import.meta.url).href;
 
-/** `up --inspect`: opens the inspector of one instance, and stops time for all at its breakpoints. */
+/**
+ * `up --inspect`: opens the inspector of one instance, and stops the clock of all processes while that
+ * instance is at a breakpoint.
+ */
 export class InspectorSession {
-  /** The processes to run. A named service has one instance, so that every request reaches the debugger. */
+  /**
+   * The processes to run. If `--inspect` names a service, that service runs only one instance, so that every
+   * request reaches the debugger.
+   */
   readonly specs: readonly ProcessSpec[];
   /** The message that tells the user where to attach a debugger. */
   readonly text: string;

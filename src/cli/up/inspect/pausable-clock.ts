@@ -14,7 +14,10 @@ const machineMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 export class PausableClock {
   readonly #file: number;
-  /** The machine time at which the clock stops, and the total of all earlier stops. */
+  /**
+   * Two values: the monotonic time at which the shared clock stops, and the total duration of all earlier
+   * stops.
+   */
   readonly #state = new Float64Array([0, 0]);
 
   /** `w+` creates the file, and `r+` opens it. */

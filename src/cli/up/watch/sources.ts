@@ -24,7 +24,10 @@ const syntaxChecks: Readonly<Record<string, readonly string[]>> = {
   '.py': ['python3', '-c', 'import ast, sys; ast.parse(open(sys.argv[1], "rb").read(), sys.argv[1])'],
 };
 
-/** Finds and checks a service's files. Of a `command` service only the `changed` ones are checked. */
+/**
+ * Finds and checks a service's source files. For a `command` service, only the files in `changed` are
+ * checked.
+ */
 export async function checkServiceSources(
   { main, program }: ProcessSpec,
   folder: string,

@@ -113,8 +113,8 @@ export class SourceWatcher {
         this.#say(`${basename(file)} has changed: restart holdfast up to apply ${what}.`);
     }
     for (const [service, { files, error }] of [...this.#sources]) {
-      // After a failed check, any changed module triggers another, because it may be the import that was
-      // missing.
+      // After a failed check, a change to any module triggers another check, because that module may be the
+      // import that was missing.
       const isCandidate = (file: string): boolean => error !== undefined && isModule(file);
       const cause = files.find((file) => changed.has(file)) ?? [...changed].find(isCandidate);
       if (cause === undefined || this.#options.isStopping()) continue;

@@ -43,7 +43,7 @@ export async function testConnectionHalfClose(stage: NetworkStage): Promise<void
 
 export async function testCloseWhenBothSidesEnd(stage: NetworkStage): Promise<void> {
   const pair = await connectedPair(stage);
-  // Both sides end at the same time, and each does so twice.
+  // Both sides call `end` at the same time, and each calls it twice.
   for (const end of [pair.client, pair.server, pair.client, pair.server]) {
     end.do((connection) => connection.end());
   }

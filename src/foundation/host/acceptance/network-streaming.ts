@@ -76,7 +76,8 @@ export async function testSocketBackpressure(stage: NetworkStage): Promise<void>
       expect(pieces * piece.byteLength, 'the queue is bounded').toBeLessThan(64 * megabyte);
     }
   };
-  // Both kernels buffer data in addition to the queue, so write until nothing drains any more.
+  // The kernels of both sides buffer data in addition to the connection's write queue, so keep writing until
+  // `drained` is no longer called.
   pair.client.on.drained = fill;
   fill();
   let quiet = 0;

@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import type { Connection, ConnectionHandlers, NetworkFailure } from '../network.ts';
 
 /**
- * Connection handlers that record events and check the contract of `Network`: the order of the calls,
- * `closed` once and last, and no callback inside a call.
+ * Connection handlers that record events and check the contract of `Network`: handlers are called in order,
+ * `closed` is called once and last, and no handler is called synchronously from a method of the connection.
  */
 export class ConnectionRecorder implements ConnectionHandlers {
   /** The events in order. Consecutive `received` events are recorded as one. */
@@ -29,7 +29,7 @@ export class ConnectionRecorder implements ConnectionHandlers {
     return this.events.includes(event);
   }
 
-  /** Calls the connection; no handler may be called before it returns. */
+  /** Runs `act` on the connection, and checks that no handler is called before `act` returns. */
   do<T>(act: (connection: Connection) => T): T {
     const connection = this.connection;
     if (connection === undefined) throw new Error('The connection is set before it is used.');

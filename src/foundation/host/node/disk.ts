@@ -68,7 +68,7 @@ export class NodeDisk implements Disk {
     this.#act('nothing', done, (settle) =>
       open(path, flags, (error, descriptor) => {
         // Errors are ignored on Windows, which cannot sync a folder and may refuse to open one. Its file
-        // systems journal names themselves.
+        // systems journal directory entries themselves.
         const excused = process.platform === 'win32' && error?.code !== 'ENOENT';
         if (error !== null) {
           settle(excused ? null : error);

@@ -3,7 +3,9 @@ import { assert } from '../../std/index.ts';
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../disk.ts';
 import { diskFailure } from './failure.ts';
 
-/** Whether an operation needs disk space. Those that do fail while a disk-full fault is active. */
+/**
+ * Whether an operation needs disk space. Operations that need space fail while a disk-full fault is active.
+ */
 export type DiskSpaceRequirement = 'room' | 'nothing';
 
 /** Starts an operation, delays it or fails it at once, according to the injected faults. */

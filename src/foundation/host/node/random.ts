@@ -2,7 +2,8 @@ import { randomFillSync } from 'node:crypto';
 import type { Random } from '../random.ts';
 
 /**
- * Random bytes fetched at a time: a system call for each number would cost more than the rest of a call.
+ * The number of random bytes fetched at once. A system call per random number would cost more than all other
+ * work of a service call.
  */
 const batchBytes = 4096;
 

@@ -45,7 +45,7 @@ const titleHeight = 18;
 const headHeight = 44;
 const margin = { left: marginLeft, between: 50, right: 22, legend: 28 } as const;
 const labelHeight = 12;
-/** Between a point and its label. */
+/** The distance between a point and its label. */
 const labelGap = 8;
 
 export function drawLineChart({ title, description, rows }: LineChart): string {
@@ -76,7 +76,7 @@ function drawRow({ yLabel, series, hasOneScale, panels }: ChartRow, top: number,
 
 function drawPanel({ xLabel, places, values }: ChartPanel, box: PlotArea, most: number): string[] {
   const step = tickStep(most);
-  // Room above the highest point for its label.
+  // The axis is extended to leave room for the label above the highest point.
   const end = Math.max(1, Math.ceil((most * 1.12) / step)) * step;
   const bottom = box.top + box.height;
   const xOf = (place: number): number => box.left + (box.width * (place + 0.5)) / places.length;
@@ -106,8 +106,8 @@ function drawPanel({ xLabel, places, values }: ChartPanel, box: PlotArea, most: 
 }
 
 /**
- * Draws the value labels at one x position. Points so close that their labels would overlap share a stack
- * above the highest, ordered by value and each in the colour of its line.
+ * Draws the value labels at one x position. If points are so close that their labels would overlap, the
+ * labels are stacked above the highest of those points, ordered by value and each in the colour of its line.
  */
 function pointLabels(
   values: readonly (readonly number[])[],

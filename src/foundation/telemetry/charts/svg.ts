@@ -1,4 +1,7 @@
-/** The parts of an SVG picture. It brings its own background, as the page around it may be light or dark. */
+/**
+ * The parts of an SVG image. The image has its own background, because the surrounding web page may be light
+ * or dark.
+ */
 
 export interface SvgDescription {
   readonly title: string;

@@ -19,7 +19,7 @@ export type ReportValue = (value: number, ...attributes: readonly AttributeValue
 /** Reads a value that is kept elsewhere, at each collection. */
 export type Reading = (report: ReportValue) => void;
 
-/** Threads that serve the same port. */
+/** Access to the metrics of the other threads that serve the same port. */
 export interface PeerThreadMetrics {
   /** The name of this thread. */
   readonly own: string;

@@ -102,7 +102,10 @@ export class BatchProcessor<Item> {
     return row;
   }
 
-  /** Combines rows, because a request costs as much as serialising hundreds of records. */
+  /**
+   * Combines several groups of serialised records into one batch, because a request costs as much as
+   * serialising hundreds of records.
+   */
   #nextBatch(): Batch {
     const rows: Row[] = [];
     let chars = 0;

@@ -15,7 +15,8 @@ const scope = JSON.stringify({ name: 'holdfast', version: JSON.parse(manifest).v
 
 /**
  * Returns an OTLP request as pieces of text. Each row is a comma-separated list of JSON records. The pieces
- * are not joined, because a half-megabyte string would be wasted when bytes are sent.
+ * are not joined, because they are sent as bytes, and joining would allocate a half-megabyte string for
+ * nothing.
  */
 export function otlpRequestChunks(
   signal: OtlpSignal,

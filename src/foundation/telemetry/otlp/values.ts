@@ -3,8 +3,8 @@ import type { Attributes } from '../metrics/metric.ts';
 
 /**
  * The JSON form of OTLP (https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding): names in
- * lowerCamelCase, 64-bit numbers as text, ids as hex digits. Texts are put together here rather than by
- * `JSON.stringify`, which takes ten times as long for ids that are cut from longer texts.
+ * lowerCamelCase, 64-bit numbers as strings, ids as hex digits. The JSON is concatenated here because
+ * `JSON.stringify` takes ten times as long for ids that are slices of longer strings.
  */
 export function attributesJson(attributes: Attributes): string {
   let text = '';
@@ -28,7 +28,9 @@ export function attributeJson(name: string, value: string | number | boolean): s
  */
 export const quoteJson = (text: string): string => JSON.stringify(text.toWellFormed());
 
-/** Cached, because a program has few names and every record uses them. */
+/**
+ * Caches the JSON prefix for each attribute name, because a program has few names and every record uses them.
+ */
 const starts = new Map<string, string>();
 
 function startOf(name: string): string {

@@ -65,7 +65,7 @@ export class Sampler {
  * evenly, so that every part of a second is sampled. @internal
  */
 export class PerSecond {
-  /** The interval that each event uses up. */
+  /** The emission interval: the time that each admitted event takes from the rate limit. */
   readonly #eachMs: number;
   #takenUntilMs = Number.NEGATIVE_INFINITY;
 

@@ -38,7 +38,7 @@ export function issueCertificate({
   const ca = issuer && new X509Certificate(issuer.cert);
   const extensions = [
     extension(oids.basicConstraints, ca ? sequence() : sequence(yes, der(0x02, [0])), yes),
-    // digitalSignature, or keyCertSign and cRLSign.
+    // The key usage bits: digitalSignature for a leaf certificate, or keyCertSign and cRLSign for a CA.
     extension(oids.keyUsage, der(0x03, ca ? [7, 0x80] : [1, 0x06]), yes),
     extension(oids.subjectKeyId, der(0x04, keyIdOf(publicKey))),
     extension(oids.authorityKeyId, sequence(der(0x80, keyIdOf(ca?.publicKey ?? publicKey)))),

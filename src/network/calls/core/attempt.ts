@@ -5,7 +5,10 @@ import type { UpstreamEndpoint } from './endpoint.ts';
 /** Why an instance was chosen: by the balancer, as a breaker probe, or as a last resort. @internal */
 export type ChosenBy = Balance | 'probe' | 'last-resort';
 
-/** @internal The driver's handle for aborting an attempt. It is opaque to the core. */
+/**
+ * @internal A handle with which the transport layer aborts an attempt. It is opaque to the `UpstreamCore`
+ * state machine.
+ */
 export interface Sending {
   abort(): void;
   /** The response has begun, but no data has arrived for a while although the reader wants more. */
@@ -18,7 +21,7 @@ export interface PassedOver {
   readonly why: 'ejected' | 'avoided' | 'full' | 'tried';
 }
 
-/** One try of a call at one instance. The core creates and ends it. */
+/** One attempt of a call at one instance. `UpstreamCore` creates and ends it. */
 export class CallAttempt<Token> {
   readonly call: Call<Token>;
   readonly endpoint: UpstreamEndpoint;
@@ -32,10 +35,16 @@ export class CallAttempt<Token> {
   by: ChosenBy = 'p2c';
   /** How long a response may take before the instance is considered unhealthy. */
   patienceMs = 0;
-  /** When the call tries another instance, or infinity if it never does. */
+  /**
+   * The time at which the call tries another instance if this attempt is still in flight, or infinity for
+   * never.
+   */
   dueMs = Number.POSITIVE_INFINITY;
   isInFlight = true;
-  /** The attempt has exceeded `patienceMs`, which counted against its instance, and is still running. */
+  /**
+   * The attempt is still running after its soft timeout (`patienceMs`), which has been recorded against its
+   * instance.
+   */
   isOverdue = false;
   /** When the headers of a successful response arrived; undefined until then. */
   respondingSinceMs: number | undefined;

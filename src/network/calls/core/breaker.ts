@@ -19,7 +19,10 @@ export class CircuitBreaker {
   #openings = 0;
   #closedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Opens for base x 2^n, at most the cap, and up to a quarter longer. Returns for how long, in ms. */
+  /**
+   * Opens the breaker for `ejectionBaseMs` x 2^n after n earlier openings, plus up to 25 % of jitter, and at
+   * most for `ejectionMaxMs`. Returns the duration in milliseconds.
+   */
   open(why: string, nowMs: number, random: number): number {
     if (this.state === 'closed') this.#decayBackoff(nowMs);
     const plainMs = Math.min(limits.ejectionMaxMs, limits.ejectionBaseMs * 2 ** this.#openings);
@@ -37,8 +40,8 @@ export class CircuitBreaker {
   }
 
   /**
-   * Whether a call may be used as the probe. A non-retryable call is used only after `probePatienceMs` has
-   * passed without a retryable one.
+   * Whether a call may be used as the breaker's probe. A non-retryable call is used only after
+   * `probePatienceMs` has passed without a retryable call.
    */
   takesProbe(isRepeatable: boolean, nowMs: number): boolean {
     if (this.state === 'closed' || this.isProbing) return false;

@@ -2,8 +2,8 @@ import { limits } from '../limits.ts';
 
 /**
  * Limits the retries to one upstream to a share of its calls plus a constant rate (Finagle's RetryBudget), so
- * that retries cannot multiply the load on a failing service. The balance is bounded by recent deposits,
- * which is enough to retry the calls in flight at one lost instance.
+ * that retries cannot multiply the load on a failing service. The budget is capped at the tokens that recent
+ * calls have earned, which is enough to retry the calls in flight when one instance is lost.
  */
 export class RetryBudget {
   /** Starts with one second's tokens, because the very first call may need a retry. */

@@ -37,7 +37,7 @@ export class Call<Token> {
   hedgeAtMs = Number.POSITIVE_INFINITY;
   /** When the driver must next wake the core for this call. */
   wakeAtMs: number;
-  /** Links in the upstream's list of calls in flight. */
+  /** The pointers of the upstream's linked list of calls in flight. */
   next: Call<Token> | undefined;
   previous: Call<Token> | undefined;
 

@@ -134,7 +134,7 @@ describe('a long response whose headers have arrived', () => {
     const own = upstream.at('download') as string;
     upstream.nowMs = 600_000;
     expect(upstream.endpoint(own).silentMs(upstream.nowMs)).toBe(0);
-    // Give the other instance one call too, or it would always have fewer in flight.
+    // Give the other instance one call too, or it would always have fewer calls in flight.
     const other = own === 'a1' ? 'a2' : 'a1';
     for (let index = 0; upstream.inFlight(other) === 0; index++) upstream.call(`even ${index}`);
     const targets = upstream.serve(200);

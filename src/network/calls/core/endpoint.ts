@@ -32,7 +32,10 @@ export class UpstreamEndpoint {
   /** Consecutive attempt timeouts since the last response. */
   silences = 0;
   #silenceGrewAtMs = Number.NEGATIVE_INFINITY;
-  /** The instance is unlisted or was replaced by a later incarnation, so its outcomes are ignored. */
+  /**
+   * Discovery no longer lists the instance, or it has restarted as a new process, so the outcomes of its
+   * attempts are ignored.
+   */
   isGone = false;
   #failedAtMs = Number.NEGATIVE_INFINITY;
   #rampEndsMs = Number.NEGATIVE_INFINITY;
@@ -66,7 +69,10 @@ export class UpstreamEndpoint {
     return this.share * Math.max(limits.slowStartMin, ramp);
   }
 
-  /** The effective weight for balancers that ignore the score. It is reduced for a while after a failure. */
+  /**
+   * Returns the effective weight for balancers that do not use the latency score. It is reduced for a while
+   * after a failure.
+   */
   appetiteAfterFailures(nowMs: number): number {
     const sinceMs = nowMs - this.#failedAtMs;
     if (sinceMs >= limits.penaltyFeltMs) return this.appetite(nowMs);

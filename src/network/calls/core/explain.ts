@@ -46,7 +46,7 @@ export interface EndpointState {
   /** The latency that the load balancer expects, and its score: lower is better. */
   readonly latencyMs: number;
   readonly score: number;
-  /** The outcomes of the attempts in the last ten seconds. */
+  /** The numbers of successful and failed attempts in the last ten seconds. */
   readonly good: number;
   readonly bad: number;
   readonly picks: number;

@@ -114,10 +114,14 @@ export class InstanceSelector {
     this.#partition();
   }
 
-  /** The instance for the next attempt: `busy` when those left are full, undefined when none is left. */
+  /**
+   * Chooses the instance for the next attempt. Returns `busy` if all remaining candidates are at their
+   * in-flight limit, and undefined if no candidate remains.
+   */
   choose(call: SelectionCriteria, nowMs: number): UpstreamEndpoint | 'busy' | undefined {
     this.#skipped = this.#ejected;
-    // Only a first attempt may probe an ejected instance. A retry needs one that is known to be healthy.
+    // Only a first attempt may probe an ejected instance. A retry needs an instance that is known to be
+    // healthy.
     const mayProbe = this.#ejected.length > 0 && call.tried === undefined;
     const probed = mayProbe ? this.#probedBy(call, nowMs) : undefined;
     if (probed !== undefined) return probed;
@@ -130,7 +134,10 @@ export class InstanceSelector {
     return this.#search(call, nowMs);
   }
 
-  /** Rates the instances that the call has not tried yet. */
+  /**
+   * Returns whether a retry would find a healthy instance with capacity among those that the call has not
+   * tried yet.
+   */
   prospect(call: SelectionCriteria, nowMs: number): RetryTargetAvailability {
     let best: RetryTargetAvailability = 'none';
     let isAnyReachable = false;
@@ -291,7 +298,10 @@ export class InstanceSelector {
     return !countsAsInFlight(call.terms) || !this.isFull(endpoint);
   }
 
-  /** Restores an ejected instance when all others refuse connections: a flaky one is better than none. */
+  /**
+   * Restores an ejected instance when all other instances refuse connections, because an unreliable instance
+   * is better than none.
+   */
   #restoreAsLastResort(left: readonly UpstreamEndpoint[], nowMs: number): void {
     const soonest = soonestProbed(left.filter((endpoint) => isRestorable(endpoint, nowMs)));
     if (soonest !== undefined) this.#restore(soonest, 'no other instance responds', nowMs);

@@ -11,7 +11,7 @@ export type AbortCause = 'late' | 'left' | 'beaten';
 
 /**
  * Updates the statistics of an instance and its service from each attempt's outcome. An outcome is ignored if
- * the instance's breaker changed state since the attempt began, or a later incarnation replaced it.
+ * the instance's circuit breaker has changed state since the attempt began, or if the instance has restarted.
  */
 export class AttemptOutcomeRecorder {
   readonly #fleet: InstanceSelector;
@@ -25,15 +25,16 @@ export class AttemptOutcomeRecorder {
   ended(attempt: CallAttempt<unknown>, outcome: Outcome, nowMs: number): void {
     if (isStale(attempt)) return;
     const { endpoint } = attempt;
-    // An invalid request, a refusal or a local limit says nothing about the instance.
+    // An invalid request, an application's rejection or a local limit says nothing about the instance's
+    // health.
     if (outcome.type === 'failed' && (!outcome.error.retryable || outcome.isInconclusiveRefusal)) {
       if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);
       return;
     }
     if (isRequestProvablyUnsent(outcome)) {
       endpoint.refused(attempt.sentAtMs, nowMs);
-      // A refused probe counts as failed. Any other refusal only backs off, which ends sooner than an
-      // ejection.
+      // A probe whose connection is refused counts as failed. For any other attempt, a refused connection
+      // only starts a backoff, which ends sooner than an ejection.
       if (attempt.isProbe) this.#fleet.probed(endpoint, false, 'it cannot be reached', nowMs);
       else if (outcome.type === 'failed' && outcome.error instanceof Misdirected)
         this.#fleet.misdirected(endpoint, nowMs);

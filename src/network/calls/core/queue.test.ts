@@ -262,7 +262,8 @@ describe('queue', () => {
       if (index > 0) upstream.ends('x', okOutcome);
       upstream.call('x', { timeoutMs: 60_000 });
     }
-    // The call is refused and retried, so a1 is skipped for 250 ms and a2 is full.
+    // The connection to a1 is refused and the call is retried at a2, so a1 is skipped for 250 ms and a2 is at
+    // its in-flight limit.
     upstream.ends('x', connectionRefusedOutcome);
     expect(upstream.at('x')).toBe('a2');
     upstream.nowMs += 100;

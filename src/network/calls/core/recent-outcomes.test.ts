@@ -35,7 +35,7 @@ describe('recent outcomes', () => {
       const naive = new NaiveOutcomes();
       let nowMs = prng.below(50_000);
       for (let step = 0; step < 200; step++) {
-        // Bursts, pauses within the window, pauses longer than it.
+        // The time steps mix bursts, pauses shorter than the window, and pauses longer than the window.
         nowMs +=
           [0, prng.below(sliceMs), prng.below(5 * sliceMs), prng.below(30 * sliceMs)][prng.below(4)] ?? 0;
         if (prng.chance(0.8)) {

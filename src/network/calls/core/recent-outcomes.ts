@@ -2,7 +2,10 @@ import { limits } from '../limits.ts';
 
 const sliceMs = limits.outcomesWindowMs / limits.outcomesSlices;
 
-/** Counts the outcomes of one instance's attempts over a sliding window, which expires slice by slice. */
+/**
+ * Counts the outcomes of one instance's attempts over a sliding window, which expires one time bucket at a
+ * time.
+ */
 export class AttemptOutcomeWindow {
   good = 0;
   bad = 0;

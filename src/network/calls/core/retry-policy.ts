@@ -9,8 +9,9 @@ import { isWriteWithoutIdempotencyKey } from './repeatability.ts';
 import { isRequestProvablyUnsent, mayResendWhileInFlight, mayRetry } from './retry.ts';
 
 /**
- * Decides whether to retry a call: only if that is safe (retry.ts), within the attempt limit and the budget,
- * and at an instance that has not had it. A granted retry has been charged to the budget.
+ * Decides whether to retry a call: only if that is safe (retry.ts), within the attempt limit and the retry
+ * budget, and at an instance that the call has not tried yet. A granted retry has already been charged to the
+ * budget.
  */
 export class RetryPolicy {
   readonly #fleet: InstanceSelector;
@@ -44,7 +45,7 @@ export class RetryPolicy {
     return prospect !== 'none' && this.#budget.spend(nowMs);
   }
 
-  /** Sets when an attempt that has just begun is late, and when its call is hedged. */
+  /** Sets the times at which a newly started attempt counts as overdue, and at which its call is hedged. */
   schedule(attempt: CallAttempt<unknown>, timeout: AttemptTimeout, nowMs: number): void {
     const { call } = attempt;
     const remainingMs = call.deadlineMs - nowMs;
@@ -58,7 +59,10 @@ export class RetryPolicy {
     call.hedgeAtMs = isHedged ? nowMs + timeout.hedgeAfterMs(remainingMs, nowMs) : Number.POSITIVE_INFINITY;
   }
 
-  /** Whether a late attempt is followed by another one now. Also sets the time of the next check. */
+  /**
+   * Whether another attempt should start now because this attempt is overdue. Also sets the time of the next
+   * check.
+   */
   decideWhenDue(attempt: CallAttempt<unknown>, nowMs: number): boolean {
     const { call } = attempt;
     const hasRival = call.second !== undefined;
@@ -70,10 +74,10 @@ export class RetryPolicy {
   }
 
   /**
-   * Decides what follows a failed attempt while `other` is still in flight. If `other` is overdue and its
-   * last retry fails, the call ends instead of waiting for an instance that probably hangs. `other` may still
-   * complete in two cases: the retry was never sent, or it is a write whose retry may have failed because
-   * `other` took effect.
+   * Decides what follows a failed attempt while the attempt `other` is still in flight. If `other` is overdue
+   * and the call's last retry fails, the call ends instead of waiting for an instance that probably hangs.
+   * The call still waits for `other` in two cases: the retry was never sent, or the call is a write whose
+   * retry may have failed because `other` took effect.
    */
   decideBeside(
     other: CallAttempt<unknown>,

@@ -220,7 +220,8 @@ describe('retry', () => {
     expect(upstream.at('x')).not.toBe(second);
     upstream.ends('x', okOutcome);
     upstream.take();
-    // Two instances are in backoff now, so after another refusal only they remain.
+    // Two instances are in backoff now, so after one more refused connection, every remaining instance is in
+    // backoff.
     upstream.call('y');
     upstream.ends('y', connectionRefusedOutcome);
     expect(upstream.take().at(-1)).toBe('fail y: unavailable, refused');

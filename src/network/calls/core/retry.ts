@@ -24,7 +24,9 @@ function isTimeout(outcome: Outcome): boolean {
   return outcome.status === gatewayTimeoutStatus;
 }
 
-/** True when the request provably never left: another instance may be tried without waiting. */
+/**
+ * Whether the request was provably never sent, in which case another instance may be tried without a backoff.
+ */
 export function isRequestProvablyUnsent(outcome: Outcome): boolean {
   return outcome.type === 'failed' && !outcome.error.mayHaveExecuted;
 }

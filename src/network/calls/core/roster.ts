@@ -11,8 +11,8 @@ export class InstanceList {
   /** Instances that are no longer listed, oldest first. The map is bounded. */
   readonly #departed = new Map<string, UpstreamEndpoint>();
   /**
-   * The instances that take new calls: ready ones with a weight; failing that, healthy ones that an operator
-   * ejected; failing that, draining ones.
+   * The instances that take new calls: ready instances with a non-zero weight. If there are none, healthy
+   * instances that an operator ejected, and otherwise draining instances.
    */
   #eligible: readonly UpstreamEndpoint[] = [];
   /**
@@ -56,7 +56,8 @@ export class InstanceList {
     endpoint.isGone = true;
     // The probe's outcome will be ignored, so it must not hold the probe slot forever.
     if (endpoint.breaker.isProbing) endpoint.breaker.freeProbe(nowMs);
-    // An instance that a later incarnation replaced never returns.
+    // A process that a restart of the same instance has replaced is never listed again, so its state is not
+    // kept.
     if (this.#listed.has(id)) return;
     this.#departed.set(id, endpoint);
     if (this.#departed.size <= limits.departedKept) return;

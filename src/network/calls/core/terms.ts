@@ -16,13 +16,19 @@ export interface CallTerms {
   readonly becomesStream?: boolean | undefined;
   /** The deadline covers only the headers of a successful response, not its body. */
   readonly mayLast?: boolean | undefined;
-  /** Attempts of this call, where that is fewer than the service's policy allows. */
+  /**
+   * The maximum number of attempts for this call. It applies only if it is lower than the limit in the
+   * service's policy.
+   */
   readonly attemptsMax?: number | undefined;
   /** Calls with the same key go to the same instance, if the balancer is ring-hash. */
   readonly key?: string | undefined;
   /** A fixed timeout for each attempt. By default it is derived from the service's latency. */
   readonly attemptTimeoutMs?: number | undefined;
-  /** Overrides the derived time after which another instance is tried. The first attempt may still win. */
+  /**
+   * The time after which another instance is tried, instead of the time derived from the service's latency.
+   * The first attempt keeps running and may still succeed.
+   */
   readonly patienceMs?: number | undefined;
   /** Sends the call to a second instance when the first takes longer than the service's p95. */
   readonly hedge?: boolean | undefined;

@@ -188,7 +188,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       if (!isResponse) call.answered = undefined;
     }
     if (isResponse && outcome.verdict === 'ok') {
-      // This is the common case, with no other attempt in flight.
+      // In the common case no other attempt is in flight, so none has to be aborted.
       if (call.first === undefined) return this.#deliver(call);
       return [...this.#abandonAll(call, 'beaten', nowMs), ...this.#deliver(call)];
     }
@@ -353,8 +353,8 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     for (let call = this.#queue.at(place); call !== undefined; call = this.#queue.at(place)) {
       const isLate = nowMs >= call.deadlineMs;
       const chosen = isLate ? undefined : this.fleet.choose(call, nowMs);
-      // A call with no earlier attempts can use any instance. If even it finds no capacity, neither will the
-      // calls behind it.
+      // A call with no earlier attempts can use any instance. If even that call finds no capacity, the calls
+      // queued behind it will find none either.
       if (chosen === 'busy' && call.tried === undefined) break;
       if (chosen === 'busy') place += 1;
       else effects.push(...(isLate ? this.#late(call) : this.#place(call, chosen, nowMs)));

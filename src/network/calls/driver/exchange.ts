@@ -9,7 +9,10 @@ import type { AttemptEnded } from '../events.ts';
 /** @internal One attempt as its transport sees it. */
 export interface Target {
   readonly instance: Instance;
-  /** The value of the header that names the service, if the instance gets one. */
+  /**
+   * The value of the header that names the target service, or undefined if that header is not sent to this
+   * instance.
+   */
   readonly addressee: string | undefined;
   /** What is left of the call's deadline. */
   readonly remainingMs: number;
@@ -29,8 +32,8 @@ export interface Target {
   resend(): number | undefined;
   /**
    * Called after each chunk of a streamed request, to restart the timeouts of the attempt and the call. While
-   * the caller has yet to supply the next chunk (`isKept`) no time counts, so the transport must bound that
-   * wait.
+   * the transport waits for the caller's next chunk (`isKept`), both timeouts are suspended, so the transport
+   * must bound that wait itself.
    */
   keptWaiting(isKept: boolean): void;
   /**

@@ -35,7 +35,10 @@ export interface UpstreamOptions {
   readonly detail?: Detail | undefined;
   /** Called for an attempt of a write that may still be running when another attempt has succeeded. */
   readonly onReplaced?: ((target: Target) => void) | undefined;
-  /** Called with every list of instances, so that connections to others can be closed. */
+  /**
+   * Called with every new list of instances, so that connections to instances that are no longer listed can
+   * be closed.
+   */
   readonly onInstances?: ((instances: readonly Instance[]) => void) | undefined;
 }
 
@@ -66,7 +69,7 @@ export class UpstreamDriver implements Upstream {
   readonly #options: UpstreamOptions;
   readonly #core: UpstreamCore<Exchange>;
   readonly #step: (event: UpstreamEvent<Exchange>) => void;
-  /** Receives the ends of attempts and calls. If undefined, those events are not created. */
+  /** Receives an event when an attempt or a call ends. If undefined, those events are not created. */
   readonly #observeEnds: Observe<CallsEvent> | undefined;
   readonly #unwatch: () => void;
   /** The time of the current event, cached because reading the clock costs as much as emitting an event. */
@@ -138,7 +141,10 @@ export class UpstreamDriver implements Upstream {
     this.#step({ type: 'closed', nowMs: this.#options.host.clock.nowMs() });
   }
 
-  /** Cancels the call when the signal aborts. Returns false, having failed the call, if it already has. */
+  /**
+   * Cancels the call when the signal aborts. If the signal is already aborted, fails the call and returns
+   * false.
+   */
   #cancelOnAbort(signal: AbortSignal, exchange: Exchange, call: Call<Exchange>): boolean {
     const why = `The caller gave up its call of ${this.#options.service}.`;
     if (signal.aborted) {
@@ -212,7 +218,7 @@ export class UpstreamDriver implements Upstream {
       this.#sendToTransport(attempt, target);
       return;
     }
-    // A fault that a drill injected for this instance delays or cuts off the attempt.
+    // A network fault injected for this instance delays or cuts off the attempt.
     host.clock.setTimer(disturbance.delayMs, () => {
       if (!attempt.isInFlight) return;
       if (!disturbance.drop) {
@@ -286,7 +292,7 @@ export class UpstreamDriver implements Upstream {
   }
 
   settled(attempt: CallAttempt<Exchange>, outcome: Outcome): void {
-    // The attempt was aborted in the current step, and its end has already been reported.
+    // The attempt was aborted in the state machine's current step, and its end has already been reported.
     if (!attempt.isInFlight) return;
     const { nowMs } = this;
     this.#eventAtMs = nowMs;
@@ -318,7 +324,8 @@ export class UpstreamDriver implements Upstream {
       passedOver: attempt.passedOver,
       endedAtMs,
       latencyMs: endedAtMs - attempt.sentAtMs,
-      // Request chunks sent during the response move the start time, so this can be negative.
+      // A request chunk that is sent after the response has begun advances `sentAtMs`, so the difference can
+      // be negative.
       waitedMs: Math.max(0, (attempt.respondingSinceMs ?? endedAtMs) - attempt.sentAtMs),
       result,
       status,

@@ -33,7 +33,7 @@ export class StreamExchange extends Exchange {
   /** All frames sent so far, kept for a retry. Undefined once they exceed the replay limit. */
   #sent: Buffer[] | undefined = [];
   #sentBytes = 0;
-  /** Resumes the pump when the stream drains or closes. */
+  /** Resumes the loop that sends request frames (`#pump`) when the stream drains or closes. */
   #resume: (() => void) | undefined;
 
   constructor(connections: GrpcConnections, request: StreamRequest) {
@@ -105,7 +105,10 @@ export class StreamExchange extends Exchange {
     target.settled({ type: 'failed', error: new HoldfastError('cancelled', text, { cause }) });
   }
 
-  /** Sends the frames of earlier attempts, then new ones. Every attempt waits for the same next frame. */
+  /**
+   * Resends the frames of earlier attempts, then sends new frames. All attempts share one pending read of the
+   * next frame, so a retry does not lose it.
+   */
   async #pump(attempt: ClientCall): Promise<void> {
     attempt.onDrain(() => this.#resume?.());
     const isOver = (): boolean => this.answers.ended || attempt !== this.#attempt;

@@ -31,9 +31,9 @@ import { StreamExchange } from './streaming.ts';
 import { UnaryExchange } from './unary.ts';
 
 /**
- * Connect's Transport over a service's instances, speaking gRPC. A method whose description says
- * `idempotency_level` NO_SIDE_EFFECTS or IDEMPOTENT may be retried after it was sent; others only when they
- * provably never left. Errors are HoldfastErrors, their codes the sixteen of gRPC.
+ * A Connect Transport that calls a service's instances over gRPC. A method whose `idempotency_level` is
+ * NO_SIDE_EFFECTS or IDEMPOTENT may be retried after it was sent. Any other method is retried only if the
+ * request was provably not sent. Errors are HoldfastErrors with one of the sixteen gRPC status codes.
  */
 export function grpcTransport(
   caller: TransportCallStarter,

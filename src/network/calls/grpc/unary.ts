@@ -93,7 +93,8 @@ class UnaryAttempt implements Sending, CallSink {
   }
 
   /**
-   * Classifies an error. One with a status is the instance's response; one without is a transport failure.
+   * Classifies an error. An error with a gRPC status is the instance's response, and any other error is a
+   * transport failure.
    */
   #outcome(error: HoldfastError): Outcome {
     if (!error.answered) return { type: 'failed', error };

@@ -101,7 +101,10 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
     return transportFailure(cause, this.target.instance, this.#hasLeft);
   }
 
-  /** Ends the attempt if the response comes from another service, or is an inconclusive refusal. */
+  /**
+   * Ends the attempt if the response comes from the wrong service, or is a 4xx refusal of a write that
+   * another attempt may have applied.
+   */
   protected discardsResponse(status: number, headers: ResponseHeaders): boolean {
     const outcome = overrideResponse(this.target, status, headers[addresseeHeader] !== undefined);
     if (outcome === undefined) return false;

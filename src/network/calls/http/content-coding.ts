@@ -58,7 +58,7 @@ export function codingsOf(header: string | readonly string[] | undefined): reado
 
 /** The size limit and the errors of decoding, which the reader of the body supplies. */
 export interface DecodeLimits {
-  /** Applies to the result of every coding. */
+  /** The size limit of the output of each decompression stage. */
   readonly bytesMax: number;
   tooLarge(): Error;
   corrupt(coding: string, cause: unknown): Error;
@@ -93,7 +93,7 @@ export function decodeStream(source: Chunks, codings: readonly string[], terms: 
 async function* decodeOne(source: Chunks, coding: string, terms: DecodeLimits): AsyncGenerator<Uint8Array> {
   const chunks = source[Symbol.asyncIterator]();
   const first = await chunks.next();
-  // An empty body is empty in every coding.
+  // An empty body needs no decoding, whatever its Content-Encoding.
   if (first.done === true) return;
   const decoder = (decoders.get(coding) as Decoder).stream(first.value);
   decoder.write(first.value);

@@ -11,7 +11,7 @@ export interface OutgoingRequest {
   readonly method: Dispatcher.HttpMethod;
   readonly path: string;
   readonly body: string | Uint8Array | undefined;
-  /** The request is idempotent and is not part of a retry. */
+  /** The request is idempotent, and is not made while serving a request that is itself a retry. */
   readonly isRepeatable: boolean;
   /** Limits the response body where it is buffered or decompressed. */
   readonly responseBytesMax: number;

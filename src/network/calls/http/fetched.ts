@@ -31,8 +31,9 @@ export interface FetchExchangeOptions {
 }
 
 /**
- * A call for `fetch`. A response is buffered where that is cheap, so that one that breaks off can be retried.
- * A successful one that is large, of unknown length and slow, or an event stream is streamed instead.
+ * A call for `fetch`. A response is buffered where that is cheap, so that the call can be retried if the
+ * response breaks off. A successful response is streamed instead if it is large, is slow and of unknown
+ * length, or is an event stream.
  */
 export class FetchExchange extends Exchange<FetchedAttempt> {
   readonly options: FetchExchangeOptions;
@@ -175,8 +176,8 @@ class FetchedAttempt extends BufferedAttempt {
   #setTimer(afterMs: number, act: () => void): void {
     this.#timer?.cancel();
     const { clock } = this.#exchange.options;
-    // A second, short timer lets data that arrived while this process was busy be read first. Such data
-    // replaces the timer.
+    // A second, short timer gives the event loop time to read data that arrived while this process was busy.
+    // If there is such data, the timer is reset.
     this.#timer = clock.setTimer(afterMs, () => {
       this.#timer = clock.setTimer(limits.lateGraceMs, act);
     });

@@ -4,7 +4,7 @@ import type { CallPreferences } from '../caller.ts';
 import { limits } from '../limits.ts';
 import type { HeaderValue } from '../propagation.ts';
 
-/** The service that a dispatch is for: the one given, or the host of its URL. */
+/** Returns the target service of a request: `given`, or else the host name in its URL. */
 export function targetServiceOf(given: string | undefined, origin: string | URL | undefined): string {
   if (given !== undefined) return given;
   const url = URL.parse(String(origin));

@@ -67,7 +67,7 @@ export class ConnectionPools {
     });
   };
 
-  /** Closes the pools of all other instances, after their requests in flight. */
+  /** Closes the pools of all instances that are not in `instances`, after their requests in flight. */
   retain(instances: Iterable<Instance>): void {
     const kept = new Set([...instances].map(originOf));
     for (const [origin, pool] of this.#pools) {

@@ -15,9 +15,9 @@ const ignoreResponse: Dispatcher.DispatchHandler = {
 };
 
 /**
- * Tells an instance, best effort, not to commit an attempt that another has replaced. Closing the attempt's
- * connection cannot signal that: a caller that merely stops waiting closes it too, and then the handler must
- * finish.
+ * Tells an instance, best effort, not to commit an attempt because another attempt of the same call has
+ * succeeded. Closing the attempt's connection cannot signal that: a caller that merely stops waiting closes
+ * it too, and then the handler must finish.
  */
 export function notifyAttemptReplaced(
   pools: ConnectionPools,
@@ -25,8 +25,8 @@ export function notifyAttemptReplaced(
   clusterKey: string | undefined,
 ): void {
   const { instance, spanId } = target;
-  // The notice goes only to Holdfast services: no other program has this route, or may be sent the cluster
-  // key.
+  // The notice goes only to Holdfast services, because other programs lack this route and must not receive
+  // the cluster key.
   const isHoldfast = (instance.metadata?.named ?? instance.metadata?.link) !== undefined;
   if (!isHoldfast) return;
 

@@ -25,7 +25,10 @@ export class RequestBody {
     this.content = (isPlainIterable ? this.#watched(body) : (body ?? null)) as Body;
   }
 
-  /** The failure of an attempt when the body could not be read; undefined when something else is to blame. */
+  /**
+   * Returns the attempt's error if reading the request body failed, or undefined if the failure has another
+   * cause.
+   */
   failureFrom(cause: Error): HoldfastError | undefined {
     if (this.isReplayable) return undefined;
     const { content } = this;

@@ -4,7 +4,7 @@ import { codingsOf, decodeWhole, responseDecodeLimits } from './content-coding.t
 
 export type ResponseHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
 
-/** A complete HTTP response, with any status. Only a call without a response fails. */
+/** A complete HTTP response, with any status. A call fails only if it gets no response. */
 export class CallResponse {
   readonly status: number;
   /** Names in lower case. */

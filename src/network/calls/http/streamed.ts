@@ -21,9 +21,9 @@ export interface StreamedRequest {
 }
 
 /**
- * A call over HTTP/1.1 whose response is streamed to an undici handler. The headers of a successful response
- * commit the call. A failure response is held back until it is known whether a retry follows. Invariant: at
- * most one response is held back, and none once the call has ended.
+ * A call over HTTP/1.1 whose response is streamed to an undici handler. Once the headers of a successful
+ * response arrive, the call is no longer retried. A failure response is held back until it is known whether a
+ * retry follows. Invariant: at most one response is held back, and none once the call has ended.
  */
 export class StreamedExchange extends Exchange<StreamedAttempt> {
   readonly #pools: ConnectionPools;

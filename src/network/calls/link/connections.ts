@@ -11,7 +11,10 @@ interface Connection {
   isListed: boolean;
 }
 
-/** The links of a caller, one for each instance that offers them. Each is dialled at its first call. */
+/**
+ * A caller's links (persistent, multiplexed connections), one for each instance that supports them. Each link
+ * is opened at its first call.
+ */
 export class LinkConnections {
   readonly #host: Host;
   readonly #clusterKey: string | undefined;
@@ -67,7 +70,7 @@ export class LinkConnections {
     return stream;
   };
 
-  /** Closes the links to all other instances, each after its calls in flight. */
+  /** Closes the links to all instances that are not in `instances`, each after its calls in flight. */
   retain(instances: readonly Instance[]): void {
     const kept = new Set(instances.filter(offersLink).map(authorityOf));
     for (const [address, connection] of this.#connections) {

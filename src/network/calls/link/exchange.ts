@@ -86,8 +86,8 @@ class LinkAttempt implements Sending {
       `${terms.route}\n${http.path}\n${timeoutMs}\n${attempt > 1 ? attempt : ''}\n` +
       `${formatTraceparent(trace, target.spanId)}\n${trace.state ?? ''}\n${terms.user ?? ''}\n${body}` +
       (key === undefined ? '' : `\n${key}`);
-    // The link request has no timeout, because the call has its own deadline. Its slot is freed by the
-    // response, or when the link goes down.
+    // The link request has no timeout, because the call has its own deadline. The link's pending-request
+    // entry is freed by the response, or when the link goes down.
     connection.link.request(
       linkMessageKinds.call,
       Buffer.from(text),

@@ -1,7 +1,7 @@
 import { UpstreamEndpoint } from '../core/endpoint.ts';
 import { testInstance } from './upstream.ts';
 
-/** Returns warm, idle instances with the given shares of a full load. */
+/** Returns idle instances that are past slow start, with the given shares of a full load. */
 export function testEndpoints(shares: Readonly<Record<string, number>>): UpstreamEndpoint[] {
   return Object.entries(shares).map(([id, share]) => {
     const endpoint = new UpstreamEndpoint(testInstance(id, 'ready', share), 0, 0);

@@ -68,7 +68,7 @@ export class CallsFixture {
     return port;
   }
 
-  /** Calls to service `a`, its instances `a-1`, `a-2` ... at these ports. */
+  /** Returns a client for service `a`, whose instances `a-1`, `a-2` ... listen on these ports. */
   calls(ports: readonly number[], policy: UpstreamPolicy = {}): Calls & { events: CallsEvent[] } {
     const events: CallsEvent[] = [];
     const discovery = fixedDiscovery({ a: ports.map((port, index) => instanceOnPort(port, index + 1)) });
@@ -98,7 +98,7 @@ export async function rejectionOf(promise: Promise<unknown>): Promise<HoldfastEr
   throw reason;
 }
 
-/** The value of `count` once it has not changed for fifty turns in a row. */
+/** Resolves to the value of `count` once it has not changed for fifty consecutive checks. */
 export async function untilCountIsStable(
   count: () => number,
   turn: () => Promise<unknown>,

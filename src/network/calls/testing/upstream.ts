@@ -118,8 +118,8 @@ export class TestUpstream {
   }
 
   /**
-   * Makes calls in sequence, including their retries. Each attempt ends at once, with the outcome in `sick`
-   * or with success. Returns where the first attempts went.
+   * Makes calls in sequence, including their retries. Each attempt ends at once, with the outcome that `sick`
+   * gives for its instance, or else with success. Returns the instance of each call's first attempt.
    */
   serve(
     count: number,
@@ -139,7 +139,10 @@ export class TestUpstream {
     return targets;
   }
 
-  /** Fails non-idempotent calls at this instance, while the others succeed, until it is ejected. */
+  /**
+   * Makes non-idempotent calls that fail at this instance and succeed at all other instances, until this
+   * instance is ejected.
+   */
   eject(id: string): void {
     for (let index = 0; index < 1_000 && !this.endpoint(id).isEjected; index++)
       this.serve(1, { [id]: failedOutcome });

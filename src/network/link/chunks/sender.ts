@@ -32,7 +32,7 @@ export class ChunkSender {
     this.#watch = new StallDetector(options.clock, options.stallMs, () => this.#giveUp());
   }
 
-  /** Opens the stream with `kind` and `head`. Without a link, the transfer ends shortly. */
+  /** Opens the stream with `kind` and `head`. If there is no link, the transfer fails asynchronously. */
   start(link: Link | undefined, kind: number, head: Uint8Array): void {
     this.#stream = link?.openStream(kind, head, {
       data: () => {},

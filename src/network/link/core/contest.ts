@@ -18,7 +18,10 @@
 export interface ChosenConnectionId {
   /** The id of the peer's incarnation (its session). */
   readonly session: string;
-  /** The adoption number, which increases with each connection that the arbiter's process chooses. */
+  /**
+   * The connection's sequence number. The side with the smaller address increments it each time it chooses a
+   * connection as the link.
+   */
   readonly number: number;
 }
 
@@ -50,8 +53,8 @@ export function shouldSwitchConnection(
 }
 
 /**
- * Returns the number of the last connection that this incarnation of the arbiter chose, which the other side
- * reports to it.
+ * Returns the number of the last connection that this incarnation of the deciding peer chose as the link. The
+ * other side reports that number back in the handshake.
  */
 export function lastSeenConnectionNumber(seen: ChosenConnectionId | undefined, session: string): number {
   return seen?.session === session ? seen.number : 0;

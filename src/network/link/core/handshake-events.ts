@@ -11,7 +11,10 @@ export type HandshakeEvent =
       readonly id: number;
       readonly payload: Uint8Array;
     }
-  /** The verdict on a `candidate`: adopted as the link under this number, or refused as a duplicate. */
+  /**
+   * The decision on a `candidate` connection: it becomes the link under this number, or is refused as a
+   * duplicate.
+   */
   | { readonly type: 'adopt'; readonly number: number }
   | { readonly type: 'refuse'; readonly refusal: HandshakeRefusal };
 

@@ -33,7 +33,7 @@ interface Side {
   readonly hello?: Partial<HelloMessage>;
   readonly key?: string | undefined;
   readonly seen?: number;
-  /** As the arbiter: the number of the adoption, or a refusal. */
+  /** The decision of the side that chooses the connection: the connection's number, or a refusal. */
   readonly verdict?: number | 'refuse';
   /** Modifies each outgoing frame. Returning undefined drops the frame. */
   readonly tamper?: (frame: Extract<HandshakeEffect, { type: 'send' }>) => typeof frame | undefined;

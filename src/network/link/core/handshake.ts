@@ -17,7 +17,10 @@ export interface HandshakeOptions {
   readonly own: HelloMessage;
   /** The address that was dialled. */
   readonly expected?: string | undefined;
-  /** HMAC-SHA256 with each accepted key; the first is sent. Without it, no proof is sent or required. */
+  /**
+   * Computes the HMAC-SHA256 with each accepted cluster key, and the first result is sent as the proof. If
+   * undefined, no proof is sent or required.
+   */
   readonly mac?: ((bytes: Uint8Array) => Uint8Array[]) | undefined;
   /** Returns the number of the last connection that this peer chose as the link (see contest.ts). */
   readonly seen: (address: string, session: string) => number;

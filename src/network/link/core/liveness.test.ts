@@ -44,7 +44,7 @@ describe('LivenessMonitor', () => {
   it('does not count a pause of this process as silence of the peer', () => {
     const liveness = new LivenessMonitor(limits, 0);
     live(liveness, 700);
-    // Due at 750, woken at 10,750.
+    // The timer was due at 750 ms, but fires at 10,750 ms.
     liveness.excuse(10_000, 10_750);
     expect(liveness.beat(10_750)).toEqual(['heartbeat']);
     expect(liveness.dueMs).toBe(10_750 + limits.graceMs);

@@ -2,7 +2,10 @@ import { writeU32 } from '../wire.ts';
 
 const label = new TextEncoder().encode('holdfast link 1\n');
 
-/** The input of a proof: the prover's role, the negotiated version, and both hellos as they were sent. */
+/**
+ * Returns the input of the handshake's HMAC proof: the sender's role, the negotiated version, and both hello
+ * frames as they were sent.
+ */
 export function handshakeTranscript(of: {
   readonly role: 'dialler' | 'acceptor';
   readonly version: number;

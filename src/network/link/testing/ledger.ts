@@ -15,7 +15,7 @@ export class LinkFuzzInvariantChecker {
     down: 0,
   };
   ups = 0;
-  /** Links that went up or down. */
+  /** The number of times that a link went up or down. */
   changes = 0;
   streams = 0;
   problem: string | undefined;

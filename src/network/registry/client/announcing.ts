@@ -12,7 +12,7 @@ export interface AnnouncerDriverOptions {
   readonly transport: RegistryTransport;
   readonly registry: string;
   readonly service: string;
-  /** The request counter, which the instance's announcers for all registries share. */
+  /** The counter that numbers this instance's registration requests, shared across all registries. */
   readonly sequence: Sequence;
   readonly leaseMs: number | undefined;
   readonly observe: Observe<RegistryEvent>;

@@ -16,16 +16,19 @@ export interface RegistryClientOptions {
   /** The cluster key, sent with registrations. */
   readonly key?: string | undefined;
   readonly observe?: Observe<RegistryEvent> | undefined;
-  /** After a reconnect, instances that the registry does not list yet are kept for this many keep-alives. */
+  /**
+   * After a reconnect, instances that the registry does not list yet are kept until this many keep-alive
+   * frames have arrived.
+   */
   readonly confirmBeats?: number | undefined;
-  /** HTTP by default. Closed with the client. */
+  /** The transport to the registries; HTTP by default. It is closed when the client closes. */
   readonly transport?: RegistryTransport | undefined;
 }
 
 export interface RegistryClient {
   /** Opens one stream for each watched service. */
   readonly discovery: Discovery;
-  /** Keeps `instance` listed as one of `service` until it is withdrawn. */
+  /** Registers `instance` as an instance of `service`, and renews the registration until it is withdrawn. */
   announce(instance: Instance, service: string, options?: AnnounceOptions): Announcement;
   /** Closes every connection at once. Registrations that were not withdrawn expire. */
   close(): Promise<void>;
@@ -40,8 +43,8 @@ export interface Announcement {
   /** Sends the new state to the registries at once. */
   setState(state: InstanceState): void;
   /**
-   * Takes the instance off the lists. `done` is called once, within a second, even if a registry is down.
-   * It receives true if all registries confirmed.
+   * Deregisters the instance from all registries. `done` is called once, within a second, even if a registry
+   * is down. It receives true if all registries confirmed.
    */
   withdraw(done: (confirmed: boolean) => void): void;
 }

@@ -11,13 +11,13 @@ import type { PutCall, RegistryTransport, RemoveCall, WatchListener } from './tr
 
 /**
  * Sends requests over HTTP/1.1, with one connection for each watch stream. It has no timeouts, because the
- * announcer's and the watcher's state machines set them.
+ * state machines for registration and for watches set them.
  */
 export class HttpTransport implements RegistryTransport {
   readonly #key: string | undefined;
   readonly #agent = clusterHttpAgent();
 
-  /** `key` goes with every write. */
+  /** `key` is the cluster key, which is sent with every registration and deregistration. */
   constructor(key: string | undefined) {
     this.#key = key;
   }
@@ -115,7 +115,7 @@ const jsonType = { 'content-type': 'application/json' };
 /** Parses a response body. Returns undefined if it is not a valid registry response. */
 type ReadReply = (body: Readonly<Record<string, unknown>>) => RegistrationResponse | undefined;
 
-/** Converts an HTTP response of the registry for the announcer. */
+/** Converts an HTTP response of the registry to the input of the registration state machine. */
 function interpret(status: number, text: string, read: ReadReply): RegistrationResponse {
   const body = Object(jsonOrUndefined(text));
   const why: string =

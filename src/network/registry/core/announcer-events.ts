@@ -1,7 +1,10 @@
 import type { Instance } from '../../calls/index.ts';
 import type { AnnouncerReport } from '../events.ts';
 
-/** @internal Input events of an announcer. `attempt` numbers its requests; `random` is in [0, 1). */
+/**
+ * @internal Input events of the state machine that keeps an instance registered. `attempt` numbers its
+ * requests; `random` is in [0, 1).
+ */
 export type AnnouncerEvent =
   /** Registers this instance. It is sent at the start and whenever the instance changes. */
   | { readonly type: 'announce'; readonly nowMs: number; readonly instance: Instance }
@@ -21,7 +24,7 @@ export type AnnouncerEvent =
 export type RegistrationResponse =
   | { readonly result: 'listed'; readonly leaseMs: number }
   | { readonly result: 'removed' }
-  /** Another incarnation has replaced this one, or this one was removed. */
+  /** Another process has registered under this instance's id, or this process's registration was removed. */
   | { readonly result: 'fenced'; readonly why: string }
   | { readonly result: 'key-refused' }
   /** The registry rejects this registration, and a quick retry will not help. */

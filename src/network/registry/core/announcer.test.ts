@@ -251,11 +251,13 @@ describe('two announcers of one instance, whose registries share a store', () =>
     toStore(store, [...say(first, 'ready'), ...say(second, 'ready')]);
     hear(first, 1);
     hear(second, 1);
-    // The first announcer renews, so its sequence numbers run ahead of the second one's own count.
+    // The instance renews at the first registry, so those sequence numbers run ahead of its request count at
+    // the second registry.
     const late = renew(first);
     toStore(store, late);
     hear(first, 2);
-    // The second announcer's `draining` arrives first, followed by the first one's older requests.
+    // The `draining` update sent through the second registry arrives first, followed by the older requests
+    // sent through the first registry.
     const delayed = say(first, 'draining');
     toStore(store, say(second, 'draining'));
     expect(store.list()[0]?.instance.state).toBe('draining');

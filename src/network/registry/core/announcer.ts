@@ -42,7 +42,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
   constructor(options: {
     readonly registry: string;
     readonly service: string;
-    /** The request counter, which the instance's announcers for all registries share. */
+    /** The counter that numbers this instance's registration requests, shared across all registries. */
     readonly sequence: Sequence;
   }) {
     this.#registry = options.registry;
@@ -213,7 +213,8 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     response: Extract<RegistrationResponse, { result: 'rejected' | 'failed' | 'removed' }>,
   ): void {
     const standing = response.result === 'rejected' ? 'rejected' : 'failing';
-    // A definite refusal stays the reported status until a better response arrives.
+    // The statuses `key-refused` and `fenced` are more specific, so a later generic failure does not replace
+    // them.
     if (this.#standing === standing || this.#standing === 'key-refused' || this.#standing === 'fenced')
       return;
     this.#standing = standing;

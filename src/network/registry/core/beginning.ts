@@ -3,14 +3,20 @@ import { limits } from '../limits.ts';
 import type { Change, Position, WatchFrame } from '../watch-frame.ts';
 import type { ChangeHistory } from './history.ts';
 
-/** The list at a position, and the changes that led to it. */
+/**
+ * The instance list at one position (epoch and revision) of the change history, and the changes that led to
+ * it.
+ */
 export interface RegistryHistory {
   readonly position: Position;
   readonly warming: boolean;
   readonly history: ChangeHistory;
 }
 
-/** The changes of a service, or of all, after `from`; undefined when that position is not known. */
+/**
+ * Returns the changes of one service, or of all services, after `from`. Returns undefined if that position is
+ * not in the history.
+ */
 export function changesSince(
   { position, history }: RegistryHistory,
   service: string | undefined,

@@ -18,7 +18,10 @@ export class ChangeHistory {
     if (this.#changes.length >= 2 * this.#lengthMax) this.#changes = this.#changes.slice(-this.#lengthMax);
   }
 
-  /** The changes after `revision`, oldest first; undefined when one of them is no longer held. */
+  /**
+   * Returns the changes after `revision`, oldest first, or undefined if any of them has been trimmed from the
+   * history.
+   */
   after(revision: number, newest: number): readonly Change[] | undefined {
     if (revision === newest) return [];
     if (revision > newest || this.#changes.length === 0) return undefined;

@@ -17,7 +17,7 @@ export class KnownInstances {
   /** Sorted by id. The array is replaced, never changed, because callers keep it. */
   #shown: readonly Instance[] = [];
 
-  /** The number of instances shown only because an earlier stream listed them. */
+  /** The number of instances that are visible only because an earlier watch stream listed them. */
   get kept(): number {
     return this.#kept.size;
   }
@@ -36,7 +36,8 @@ export class KnownInstances {
   }
 
   /**
-   * With `keepExpired` an expired instance stays visible, because the registry itself may have been cut off.
+   * With `keepExpired` an instance whose lease has expired stays visible, because the registry itself may
+   * have been partitioned from the instances.
    */
   apply(change: Change, keepExpired: boolean): void {
     if (change.kind === 'put') {

@@ -14,7 +14,10 @@ export type LeasesEvent =
       readonly service: string;
       readonly instance: Instance;
       readonly leaseMs: number;
-      /** Numbers the puts of one incarnation, so that a reordered older put is ignored. */
+      /**
+       * The sequence number of this registration request within one run of the process, so that a reordered
+       * older request is ignored.
+       */
       readonly sequence?: number | undefined;
     }
   | {
@@ -25,7 +28,9 @@ export type LeasesEvent =
       readonly id: string;
       readonly incarnation: string;
     }
-  /** Starts a watcher of one service, or of all, that has seen everything up to `from`. */
+  /**
+   * Starts a watch of one service, or of all services, for a client that has seen every change up to `from`.
+   */
   | {
       readonly type: 'watch';
       readonly watcher: number;
@@ -36,10 +41,12 @@ export type LeasesEvent =
   /** Sent every `limits.tickMs`. */
   | { readonly type: 'tick'; readonly nowMs: number };
 
-/** @internal The outcome of a put. */
+/** @internal The outcome of a registration or a lease renewal. */
 export type PutDecision =
   | { readonly result: 'listed'; readonly revision: number; readonly leaseMs: number }
-  /** This incarnation was removed, or a later one took its place. */
+  /**
+   * This incarnation (one run of the instance's process) was removed, or a later incarnation took its place.
+   */
   | { readonly result: 'fenced'; readonly by: Instance | undefined }
   /** The named limit is reached, and nothing has changed. */
   | { readonly result: 'full'; readonly bound: 'instancesMax' | 'instanceBytesMax' | 'listBytesMax' };

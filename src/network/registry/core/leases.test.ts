@@ -98,7 +98,8 @@ describe('leases', () => {
     expect(registry.core.list()).toEqual([]);
   });
 
-  // A control character takes six bytes as JSON, but one or none by other measures.
+  // A control character takes six bytes as escaped JSON, so a limit that counted characters or raw bytes
+  // would be exceeded.
   it.each(['x', '\u0001', '\u{1f512}'])(
     'keeps the snapshot within the size limit, with %j',
     (character) => {

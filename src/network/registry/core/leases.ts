@@ -186,9 +186,9 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   }
 
   /**
-   * An incarnation with a start time is not fenced when it is superseded, because its successor keeps it out
-   * while listed. It must be able to register again afterwards: if the clock was set back, it may be the live
-   * process, superseded by a delayed request from a dead one.
+   * A superseded incarnation that has a start time is not banned permanently, because its registrations are
+   * refused anyway while its successor is listed. It must be able to register again afterwards: if the clock
+   * was set back, it may be the live process, superseded by a delayed request from a dead process.
    */
   #supersede(service: string, old: Instance, by: Instance): void {
     if (mayReplace(old.incarnation, by.incarnation)) this.#fences.add(service, old.id, old.incarnation);

@@ -21,7 +21,7 @@ export interface StoredChange {
 export type RegistryMirrorEvent =
   /** The response to the status query that is sent every `limits.tickMs`. */
   | { readonly type: 'word'; readonly nowMs: number; readonly word: StoreStatus }
-  /** The whole list at a position, and the changes that led there, oldest first, as far as they are kept. */
+  /** The whole instance list at a position, and the retained changes that led to it, oldest first. */
   | {
       readonly type: 'loaded';
       readonly nowMs: number;
@@ -41,7 +41,10 @@ export type RegistryMirrorEvent =
       readonly from?: Position | undefined;
     }
   | { readonly type: 'unwatch'; readonly watcher: number }
-  /** Requests a notification when the mirror has reached the store's status. */
+  /**
+   * Requests a notification when the local copy of the instance list has caught up with this status of the
+   * shared store.
+   */
   | { readonly type: 'await'; readonly request: number; readonly word: StoreStatus }
   | { readonly type: 'give-up'; readonly request: number };
 
@@ -49,7 +52,10 @@ export type RegistryMirrorEffect =
   /** Requests the whole list. The driver responds with `loaded` or `failed`. */
   | { readonly type: 'load' }
   | { readonly type: 'send'; readonly watcher: number; readonly frame: WatchFrame }
-  /** Sends a frame to every watcher that has begun, or a change to the watchers of its service. */
+  /**
+   * Sends a frame to every watcher whose stream has started. A change goes only to the watchers of its
+   * service.
+   */
   | { readonly type: 'broadcast'; readonly frame: WatchFrame }
   /** Ends the watcher's stream. */
   | { readonly type: 'end'; readonly watcher: number; readonly why: string }

@@ -32,7 +32,10 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
   #history: ChangeHistory;
   #loading = false;
   #loadRequestedMs = Number.NEGATIVE_INFINITY;
-  /** A status that the store has confirmed and the mirror has not reached yet, and since when. */
+  /**
+   * A status reported by the shared store that the local copy has not caught up with yet, and since when it
+   * has been behind.
+   */
   #ahead: { readonly word: StoreStatus; readonly sinceMs: number } | undefined;
   #aliveMs: number;
   /** Since when the store has not responded. */
@@ -210,7 +213,7 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
     this.#effects.push({ type: 'broadcast', frame: { type: 'alive', position } });
   }
 
-  /** Whether the mirror has caught up with that status of the store. */
+  /** Whether the local copy of the instance list has caught up with this status of the shared store. */
   #hasReached({ position, askedMs }: StoreStatus): boolean {
     if (this.#position?.epoch !== position.epoch) return this.#loadRequestedMs >= askedMs;
     return this.#position.revision >= position.revision;

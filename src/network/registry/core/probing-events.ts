@@ -35,7 +35,10 @@ export type ProbingEffect =
   | { readonly type: 'cancel'; readonly id: string; readonly probe: number }
   /** The instance is healthy: list it, or renew its lease. */
   | { readonly type: 'put'; readonly id: string }
-  /** The instance fails, but self-preservation keeps it: renew its lease if it is listed. */
+  /**
+   * The instance is failing, but removal is suspended because most instances fail together: renew its lease
+   * if it is listed.
+   */
   | { readonly type: 'keep'; readonly id: string }
   /** The instance has failed too many consecutive probes: remove it from the list. */
   | { readonly type: 'unlist'; readonly id: string; readonly failures: number; readonly why: string }

@@ -13,8 +13,8 @@ interface Known {
 }
 
 /**
- * A random history in which many instances succeed, fail, hang, and are enrolled and removed. The core's
- * effects are checked against a reference model that sees the same events.
+ * A random history in which many instances succeed, fail, hang, and are registered and removed. The state
+ * machine's effects are checked against a reference model that sees the same events.
  */
 class History {
   readonly trace: string[] = [];
@@ -26,7 +26,9 @@ class History {
   readonly #instances: number;
   #nowMs = 0;
   #wakeMs: number | undefined;
-  /** The latest end of the reported hold. */
+  /**
+   * The latest time at which the reported self-preservation (suspended removal of failing instances) may end.
+   */
   #holdEndMs: number | undefined;
   #isRecovering = false;
   /** Whether unlisting is allowed in this step. It is decided at the first `unlist` effect. */
@@ -149,7 +151,8 @@ class History {
   }
 
   /**
-   * Once most instances have recovered, the rest get a grace period, counted from when that is first seen.
+   * Once most instances have recovered, the instances that still fail get a grace period, counted from when
+   * the recovery is first seen.
    */
   #shortenHold(most: boolean): void {
     if (most || this.#holdEndMs === undefined || this.#isRecovering) return;
@@ -157,7 +160,10 @@ class History {
     this.#holdEndMs = Math.min(this.#holdEndMs, this.#nowMs + limits.massExpiryRecoverMs);
   }
 
-  /** Checks that an instance at the failure limit is held or unlisted, and that no hold exceeds its limit. */
+  /**
+   * Checks that an instance at the failure limit is unlisted or kept by self-preservation, and that
+   * self-preservation never exceeds its time limit.
+   */
   #checkHold(): void {
     const { failing, total, due, most } = this.#census();
     if (due === 0) this.#holdEndMs = undefined;
@@ -184,7 +190,7 @@ class History {
       const cancelled = this.#known.get(effect.id);
       if (cancelled?.probe !== effect.probe) return;
       cancelled.probe = undefined;
-      // The probe timed out, unless the instance was just re-enrolled.
+      // The probe timed out, unless the instance has just registered again.
       if (cancelled.sinceMs + limits.probeTimeoutMs <= this.#nowMs) cancelled.failures += 1;
       return;
     }

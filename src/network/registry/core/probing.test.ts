@@ -263,7 +263,8 @@ describe('a mass failure of probes', () => {
     expect(held?.remainingMs).toBeGreaterThan(limits.massExpiryHoldMs - 5_000);
     fleet.pass((held?.remainingMs ?? 0) - 1);
     expect(fleet.listed).toBe('abcde');
-    // The core schedules a wake-up for the end of the hold.
+    // The state machine schedules a wake-up for the end of self-preservation, during which failing instances
+    // stay listed.
     expect(fleet.session.wakeMs).toBeCloseTo(fleet.session.nowMs + 1);
     fleet.told();
     fleet.pass(1);
@@ -278,7 +279,7 @@ describe('a mass failure of probes', () => {
     fleet.pass(5_000);
     const held = fleet.lines.findIndex((text) => text.startsWith('probes-held'));
     const failing = Number(/held (\d) of 5/.exec(fleet.lines[held] ?? '')?.[1]);
-    // Instances that had already failed are renewed as soon as the hold begins.
+    // The leases of instances that had already failed are renewed as soon as self-preservation begins.
     const kept = fleet.lines.slice(held + 1, held + 1 + failing);
     expect(kept.every((text) => text.startsWith('keep'))).toBe(true);
     expect(new Set(kept).size).toBe(failing);

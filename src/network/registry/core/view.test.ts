@@ -69,7 +69,7 @@ class Session {
   settled = (at: string) => this.#frame({ type: 'settled', position: position(at) });
   alive = (at: string) => this.#frame({ type: 'alive', position: position(at) });
 
-  /** Keep-alives, two seconds apart. */
+  /** Delivers `count` keep-alive frames, two seconds apart. */
   beats(count: number, at: string): string[] {
     const lines: string[] = [];
     for (let beat = 0; beat < count; beat++) {

@@ -184,8 +184,8 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
   }
 
   /**
-   * Once all registries have refused the connection, waiting is pointless. A timeout does not end the wait,
-   * because its cause may be local.
+   * Once all registries have refused the connection, they are reported as unreachable without waiting for the
+   * first list any longer. A timeout does not end that wait, because its cause may be local.
    */
   #refused(why: string, nowMs: number, random: number): void {
     this.#lost(why);

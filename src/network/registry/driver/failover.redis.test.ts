@@ -74,7 +74,8 @@ it.each([
     await next.command('REPLICAOF', 'NO', 'ONE');
     if (isCutOff) await old.command('CONFIG', 'SET', 'masterauth', 'wrong', 'masteruser', 'nobody');
     await old.command(...demote(next.port));
-    // The address follows later, as a DNS record does. Open connections stay where they are.
+    // The address switches to the new primary later, as a DNS record does. Open connections stay on the old
+    // primary.
     await within(5_000, async () =>
       expect((await session.answerToPut('a-2', 'i2')).result).toBe('unavailable'),
     );

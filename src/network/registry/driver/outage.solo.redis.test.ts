@@ -51,7 +51,7 @@ async function timed<T>(work: Promise<T>): Promise<{ readonly ms: number; readon
   return { ms: testHost.clock.nowMs() - startMs, outcome };
 }
 
-/** Expects a put, a removal and a list to fail in time, each with an explanation. */
+/** Expects a registration, a removal and a listing to fail in time, each with an explanation. */
 async function expectUnavailable(session: RegistryStoreTestClient, why: RegExp): Promise<void> {
   const { store } = session.stage;
   const request = { service: 'a', id: 'a-1', incarnation: 'none' };

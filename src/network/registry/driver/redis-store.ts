@@ -30,8 +30,8 @@ import { RegistryWatcherSet } from './watchers.ts';
 export interface RedisStoreOptions extends StoreOptions {
   readonly address: RedisAddress;
   /**
-   * Defaults to `limits.massExpiryHoldMs`, and the next field to `limits.massExpiryRecoverMs`. All registries
-   * must use the same values.
+   * How long expiry is suspended when most leases expire together. It defaults to `limits.massExpiryHoldMs`,
+   * and the next field to `limits.massExpiryRecoverMs`. All registries must use the same values.
    */
   readonly massExpiryHoldMs?: number | undefined;
   readonly massExpiryRecoverMs?: number | undefined;
@@ -216,7 +216,10 @@ export class RedisStore implements RegistryStore {
     return redisFailure(error, this.#address.shown).message;
   }
 
-  /** Calls `notify` once the mirror has reached the store's status, or with false on timeout. */
+  /**
+   * Calls `notify` with true once the local copy of the instance list has caught up with this status of
+   * Redis, or with false on timeout.
+   */
   #whenReached(word: StoreStatus, untilMs: number, notify: (reached: boolean) => void): void {
     if (this.#isClosed) {
       notify(false);

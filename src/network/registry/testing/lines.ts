@@ -5,7 +5,7 @@ export function testInstance(id: string, incarnation: string, extra: Partial<Ins
   return { id, incarnation, host: '127.0.0.1', port: 8080, state: 'ready', weight: 1, ...extra };
 }
 
-/** A frame in one line. `epoch` is shown as `e`, any other as itself. */
+/** Formats a frame as one line. The given `epoch` is shown as `e`, and any other epoch by its own name. */
 export function formatWatchFrame(frame: WatchFrame, epoch = 'e'): string {
   const at = `${frame.position.epoch === epoch ? 'e' : frame.position.epoch}-${frame.position.revision}`;
   if (frame.type === 'snapshot') {

@@ -123,7 +123,10 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
   };
 }
 
-/** Keeps every secret in its own volume, and copies each into the volumes of those that need it. */
+/**
+ * Returns the container that keeps all secrets in its own volume, and copies each secret into the volumes of
+ * the containers that need it.
+ */
 function secretsContainer(
   parts: readonly ComposeFragment[],
   image: string,

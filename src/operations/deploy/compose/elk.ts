@@ -36,8 +36,8 @@ export function logstashVariables({ env, deploy }: ProcessSpec): Record<string, 
 }
 
 /**
- * The profile `elk`. No container waits for one of these, so their failure stops nothing else. Elasticsearch
- * has no authentication here, so only Kibana is published, on loopback.
+ * Returns the containers of the Compose profile `elk`. No other container depends on them, so their failure
+ * stops nothing else. Elasticsearch has no authentication here, so only Kibana is published, on loopback.
  */
 export function elkFragment(): ComposeFragment {
   const optional = () => ({ profiles: ['elk'], restart: 'unless-stopped' });

@@ -12,7 +12,8 @@ export function networkPoliciesOf({ name, workloads }: Deployment, options: Kube
   const members = { matchLabels: { [projectLabel]: name } };
   const gateways = workloads.filter(isGateway);
   return [
-    // All ports are allowed, because the gateway's transaction coordinator listens on a free one.
+    // All ports are allowed, because the gateway's transaction coordinator listens on a dynamically chosen
+    // port.
     policy('members', members, { from: [{ podSelector: members }] }),
     ...gateways.map((each) =>
       policy(

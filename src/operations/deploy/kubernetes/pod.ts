@@ -72,7 +72,7 @@ export function podTemplate(workload: Workload, options: PodOptions): object {
 
 /**
  * Spreads pods over nodes and zones. Zones use anti-affinity, because nodes need not have a zone label, and
- * the scheduler ignores all spread constraints on a node that lacks the label of one.
+ * the scheduler ignores all spread constraints on a node that lacks the label of any one constraint.
  */
 function spreadOf(matchLabels: Record<string, string>): object {
   const labelSelector = { matchLabels };

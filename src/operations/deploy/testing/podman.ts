@@ -36,8 +36,8 @@ const tools = 'bash sh cat od tr sync mv rm mkdir chown ln sleep timeout touch e
 const locate = (name: string): string => String(execFileSync('sh', ['-c', `command -v ${name}`])).trim();
 
 /**
- * Rootless podman on the host's network, with its own storage, which is kept between runs. Root names a user
- * with subordinate ids in `PODMAN_USER`.
+ * Rootless podman on the host's network, with its own storage, which is kept between runs. When tests run as
+ * root, `PODMAN_USER` must name a user with subordinate ids (/etc/subuid).
  */
 export class Podman {
   readonly folder: string;

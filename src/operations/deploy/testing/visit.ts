@@ -88,7 +88,7 @@ export class ExampleSystemsClient {
       .toContain('Tux');
   }
 
-  /** The first user says something, and the last one hears it. */
+  /** The first user sends a chat message, and the last user receives it. */
   async #talk(url: string, users: readonly User[]): Promise<void> {
     const sockets = users.map(({ headers }) => new WebSocket(url, { headers }));
     let heard = '';

@@ -33,7 +33,7 @@ export class BackgroundWriters {
         const path = `/toystore/orders/${data.order_number}`;
         return async () => expect(await visit.must('GET', path)).toMatchObject({ data: order });
       },
-      // An account and a chat, which are in two databases of PostgreSQL.
+      // Creates an account and a chat, which are stored in two different PostgreSQL databases.
       async barbershop() {
         // This writer pauses longer, because each sign-up hashes a password, which is slow.
         await setTimeout(4 * restMs);
@@ -81,7 +81,7 @@ export class BackgroundWriters {
     await expect.poll(stalled, longWaitOptions).toEqual([]);
   }
 
-  /** Reads every acknowledged write back. A replica may lag, so each has some time. */
+  /** Reads every acknowledged write back. A replica may lag, so each read is retried for a while. */
   async verify(): Promise<void> {
     const queue = [...this.acknowledged].values();
     const read = async (): Promise<void> => {

@@ -1,6 +1,6 @@
 import type { RecordByName } from '../declarations/wire.ts';
 
-/** One difference between two releases that matters. */
+/** One difference between two releases that may break compatibility. */
 export interface ReleaseChange {
   /** The kind and the subject, such as `consumer:mail.receipts`. Several changes may share it. */
   readonly id: string;

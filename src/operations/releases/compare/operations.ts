@@ -55,7 +55,7 @@ function compareTerms(id: string, old: DeclaredOperation, current: DeclaredOpera
   const shutOut = callers && (old.callers ?? ['other services']).filter((name) => !callers.includes(name));
   if (shutOut?.length) report(`It no longer admits ${shutOut.join(', ')}.`, 'Remove their calls first.');
 
-  // A caller that expects nothing ignores a body.
+  // A caller that expects no response body ignores any that is sent.
   if (old.response !== 'nothing' && old.response !== current.response)
     report(`It returns ${current.response} in place of ${old.response}.`);
   else if (

@@ -12,7 +12,9 @@ export interface SchemaMismatch {
   readonly kind: 'absent' | 'type' | 'value' | 'bound' | 'refused' | 'ignored';
   /** The path of the value, such as `input.items[].price`. */
   readonly path: string;
-  /** What the writer may send, or for a bound what the reader demands. */
+  /**
+   * Describes what the writer's schema allows or, for a `bound` mismatch, the limit in the reader's schema.
+   */
   readonly detail: string;
 }
 

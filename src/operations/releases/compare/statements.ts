@@ -2,7 +2,7 @@ import { tokenizeSql } from '../../../storage/database/engines/index.ts';
 
 /** The statements of a migration, each as lower-case words with one space between them. */
 export interface SqlStatements {
-  /** Those of a `DO` block stand in its place, as if all its conditions held. */
+  /** A `DO` block is replaced by the statements inside it, as if all its conditions held. */
   readonly statements: readonly string[];
   /** Whether a `DO` block may run statements that are not listed. */
   readonly hasUncheckedBlock: boolean;
@@ -50,8 +50,8 @@ function splitStatements(sql: string): string[][] {
 
 function wordsOf(tokens: readonly string[]): string {
   const words = tokens.filter((token) => token !== '`').map(normalize);
-  // Removes the brackets in which SQLite may quote a name. Those of an array type are empty or hold a
-  // number, and stay.
+  // Removes the brackets in which SQLite may quote a name. The brackets of an array type are empty or hold a
+  // number, and are kept.
   return words.join(' ').replaceAll(/\[ ([a-z_]\S*) \]/g, '$1');
 }
 

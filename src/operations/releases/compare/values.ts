@@ -49,7 +49,10 @@ const flows = {
       other: 'Accept the old form too, for as long as one may be stored.',
     },
   },
-  /** A wider range is only a warning, because the new code need not use it at once. */
+  /**
+   * A schema that allows more values is only a warning, because the new code need not send those values at
+   * once.
+   */
   newMessage: {
     writer: 'a new payload',
     reader: 'an old instance',

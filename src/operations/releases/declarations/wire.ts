@@ -41,7 +41,8 @@ export interface DeclaredQueue {
 
 export interface DeclaredStep {
   /**
-   * The step's kind as recorded in the log, except that a step with children is `each`, `repeat` or `child`.
+   * The step's kind as recorded in the saga log, except that a step that starts child sagas is `each`,
+   * `repeat` or `child`.
    */
   readonly kind: string;
   /** A step's result, or a signal's payload. */
@@ -80,7 +81,7 @@ export interface DeclaredService {
   readonly migrations: readonly DeclaredMigration[];
 }
 
-/** The services by name. A `command` declares nothing. */
+/** The services by name. A `command` service (an arbitrary program) declares nothing. */
 export type DeclaredRelease = RecordByName<DeclaredService | 'command'>;
 
 /** The only message that a service's process sends to its parent. */

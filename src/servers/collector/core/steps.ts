@@ -1,10 +1,13 @@
-/** Time steps of equal length. A chart has one value per step. */
+/** Time buckets of equal length. A chart has one value per bucket. */
 export class ChartTimeSteps {
   readonly startMs: number;
   readonly stepMs: number;
   readonly count: number;
 
-  /** Covers `fromMs` to `toMs` with whole steps, aligned so that every query gets the same boundaries. */
+  /**
+   * Covers `fromMs` to `toMs` with whole time buckets of `stepMs`, aligned so that every query gets the same
+   * boundaries.
+   */
   constructor(fromMs: number, toMs: number, stepMs: number) {
     this.stepMs = stepMs;
     this.startMs = Math.floor(fromMs / stepMs) * stepMs;
@@ -20,8 +23,8 @@ export class ChartTimeSteps {
   }
 
   /**
-   * Spreads an interval evenly over the steps that it overlaps, and passes each its share. An interval of
-   * zero length falls into one step.
+   * Spreads an interval evenly over the time buckets that it overlaps, and calls `add` with each bucket's
+   * share. An interval of zero length falls into one bucket.
    */
   spread(fromMs: number, toMs: number, add: (step: number, share: number) => void): void {
     const first = Math.floor((fromMs - this.startMs) / this.stepMs);

@@ -14,7 +14,9 @@ export interface ForwarderOptions extends OtlpForwardingSettings {
 /** Request counts since the process started. */
 interface ForwardTally {
   sent: number;
-  /** Evicted by newer requests, because the backend was down or too slow. */
+  /**
+   * Requests that were evicted from the queue by newer requests, because the backend was down or too slow.
+   */
   dropped: number;
   /** Permanently rejected by the backend. */
   refused: number;

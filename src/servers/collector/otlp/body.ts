@@ -4,8 +4,9 @@ import { finished } from 'node:stream';
 const bufferBytesMin = 64 * 1024;
 
 /**
- * Reads a body. `hold` is called before each chunk is kept, and rejects the rest by throwing. All chunks
- * share one buffer: a client may send byte by byte, and a buffer each would take a hundred times the memory.
+ * Reads a body. `hold` is called before each chunk is buffered, and can reject the request by throwing. All
+ * chunks share one buffer: a client may send byte by byte, and one buffer per chunk would take a hundred
+ * times the memory.
  */
 export function readBody(request: IncomingMessage, hold: (bytes: number) => void): Promise<Buffer> {
   return new Promise((resolve, reject) => {

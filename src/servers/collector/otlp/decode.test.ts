@@ -171,7 +171,8 @@ it('does not count JSON punctuation inside a string against the value limit', ()
 });
 
 it('rejects a message field that is tagged with the wrong wire type', () => {
-  // A link's tag with the varint wire type, then its length. Read as tagged, what follows is a string.
+  // The tag of a span's `links` field with the varint wire type, then its length. A parser that trusts that
+  // wire type would read what follows as a string.
   const inside = part(4, many(limits.valuesMax, part(2)));
   const length = new BinaryWriter().uint32(inside.length).finish();
   const body = one(Buffer.of(13 * 8 + WireType.Varint), length, inside);

@@ -48,7 +48,10 @@ export function readOtlpLogs(
   return records;
 }
 
-/** Reads the first field, the resource or scope of the records. It need not precede them on the wire. */
+/**
+ * Reads protobuf field 1, which is the resource or scope of the records. It need not precede them on the
+ * wire.
+ */
 function headOf<Schema extends DescMessage>(
   reader: ProtobufReader,
   end: number,

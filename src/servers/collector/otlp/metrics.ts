@@ -53,15 +53,18 @@ export function readOtlpMetricPoints(
   return records;
 }
 
-/** Charges for the whole request before the first bucket is formatted, which is the costly part. */
+/**
+ * Counts the whole request against the size budget before the first histogram bucket is formatted, which is
+ * the costly part.
+ */
 function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: DecodedSizeBudget): void {
   for (const { metrics } of resourceMetrics.flatMap(({ scopeMetrics }) => scopeMetrics)) {
     for (const { name, unit, data } of metrics) {
       const points = data.value?.dataPoints ?? [];
       if (points.length === 0) continue;
       budget.addRecords(points.length);
-      // Name and unit are charged for every point, because they are part of the key by which its series is
-      // looked up.
+      // Name and unit count against the size budget for every data point, because they are part of the key by
+      // which its series is looked up.
       budget.addChars(points.length * boundedJson([name, unit]).length);
       for (const point of points) {
         for (const list of 'zeroCount' in point ? [point.positive, point.negative] : [point]) {

@@ -11,7 +11,7 @@ import type { TelemetrySourceFilter } from './query-string.ts';
 
 export type SqliteRow = Readonly<Record<string, string | number | Uint8Array | null>>;
 
-/** Read access to all slices, which are the SQLite files that each hold one period of telemetry. */
+/** Read access to all telemetry files, which are SQLite files that each hold one period of telemetry. */
 export class TelemetryArchive {
   readonly #folder: string;
   readonly #onDamaged: (startMs: number, error: string) => void;
@@ -46,7 +46,8 @@ export class TelemetryArchive {
       } catch (error) {
         const failure = sqliteFailure(error);
         if (failure === undefined) throw error;
-        // A transient failure may be over by the next query. A file that was removed during the read is gone.
+        // Only damaged files are reported. A transient failure may be over by the next query, and a file that
+        // was removed during the read no longer matters.
         if (failure !== 'damaged' || !listTelemetryFileStartTimes(this.#folder).includes(startMs)) continue;
         this.#damaged.add(startMs);
         this.#onDamaged(startMs, describeError(error));

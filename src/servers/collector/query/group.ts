@@ -5,11 +5,14 @@ import { limits } from '../limits.ts';
 import type { SeriesKind } from '../records.ts';
 import type { Aggregation, SeriesQuery } from './series-query.ts';
 
-/** One series for each measure. Steps without data are null. */
+/** One time series for each measure, such as `rate` or `p99`. Time buckets without data are null. */
 export interface SeriesGroupResult {
   /** The attributes of the query's `by`, with this group's values. */
   readonly by: Readonly<Record<string, string>>;
-  /** A counter has `rate`, a histogram `rate`, `mean` and `p99` and so on, the others have `value`. */
+  /**
+   * A counter has `rate`. A histogram has `rate`, `mean` and quantiles such as `p99`. Other kinds of metric
+   * have `value`.
+   */
   readonly measures: Readonly<Record<string, readonly (number | null)[]>>;
 }
 
@@ -18,7 +21,7 @@ export class SeriesGroup {
   readonly #values: readonly string[];
   readonly #steps: ChartTimeSteps;
   readonly #mixtures: (HistogramAccumulator | undefined)[] = [];
-  /** The last value of each series in each step. */
+  /** The last value of each series in each time bucket. */
   readonly #last: number[][] = [];
   #firstMs = Number.POSITIVE_INFINITY;
   /** For each series, the time of its last point and the gap from the previous one, if any. */
@@ -93,9 +96,9 @@ export class SeriesGroup {
   }
 
   /**
-   * Returns the time up to which all live series have reported. Later steps would show a false drop, because
-   * their points have not arrived yet. A series that is overdue by half its period counts as ended, and does
-   * not hold the others back.
+   * Returns the time up to which all live series have reported. Later time buckets would show a false drop,
+   * because their points have not arrived yet. A series that is overdue by half its period counts as ended,
+   * and does not limit the result.
    */
   #reportedUntil(): number {
     let newestMs = 0;

@@ -5,7 +5,7 @@ import type { TelemetryArchive } from './archive.ts';
 export interface KnownInstance {
   readonly service: string;
   readonly instance: string;
-  /** Attributes of its latest start. */
+  /** The OpenTelemetry resource attributes from the instance's latest start. */
   readonly resource: unknown;
   /** When the collector first and last received telemetry from the instance. */
   readonly firstMs: number;

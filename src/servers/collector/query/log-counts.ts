@@ -10,15 +10,15 @@ import { fullTextQueryOf } from './words.ts';
 const { perPlace } = recordIdLayout;
 
 /**
- * Counts of log records by time, level and source. Whole time steps are counted, so the edges may include
- * extra records.
+ * Counts of log records by time, level and source. Whole time buckets are counted, so the first and last
+ * bucket may include records outside the requested range.
  */
 export interface LogCounts {
   readonly total: number;
   readonly stepMs: number;
-  /** The start time of each step. */
+  /** The start time of each time bucket. */
   readonly timesMs: readonly number[];
-  /** Records of each level in each step. */
+  /** The number of records of each level in each time bucket. */
   readonly histogram: Readonly<Partial<Record<LogLevelName, readonly number[]>>>;
   /**
    * Facet counts per value, highest first. A filter applies to all facets except its own, so that its other
@@ -78,7 +78,7 @@ export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRang
 
 /**
  * Counts the log records of one telemetry file: from the ids that match the search or, without search terms,
- * from the counts made at ingestion. The time step and the origin (source and level) are packed into one
+ * from the counts made at ingestion. The time bucket and the origin (source and level) are packed into one
  * number, because grouping by two columns is 50 % slower.
  */
 function countSlice(
@@ -107,7 +107,7 @@ function countSlice(
 
 const seconds = [10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600, 7_200, 14_400, 21_600, 43_200, 86_400];
 
-/** Picks a round step. Counts are stored in steps of ten seconds. */
+/** Picks a round length for the time buckets. Counts are stored in buckets of ten seconds. */
 function stepFor(lengthMs: number): number {
   const step = seconds.find((each) => lengthMs / (each * 1_000) <= limits.countStepsMax - 1);
   return (step ?? Math.ceil(lengthMs / limits.countStepsMax / 86_400_000) * 86_400) * 1_000;

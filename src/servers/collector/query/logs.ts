@@ -70,7 +70,7 @@ function latestFirst(a: Found, b: Found): number {
   );
 }
 
-/** `last` is the earliest record of the page so far. Earlier ones cannot be part of it. */
+/** `last` is the earliest record of the result page so far. Earlier records cannot be part of that page. */
 function searchSlice(
   slice: TelemetryFileReader,
   query: LogQuery,
@@ -113,7 +113,10 @@ function endBefore(after: PageCursor | undefined, { startMs, epochMs }: Telemetr
   return lowestRecordId(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
 }
 
-/** Scans without search terms. It reads only the steps that have a matching source. */
+/**
+ * Scans log records without search terms. It reads only the time buckets that have records from a matching
+ * source.
+ */
 function* scan(
   slice: TelemetryFileReader,
   condition: SourceLevelSqlFilter,

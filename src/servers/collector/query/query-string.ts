@@ -109,7 +109,7 @@ const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_60
 const defaultRangeMs = 15 * 60_000;
 const rangeMsMax = 400 * 86_400_000;
 
-/** Returns the step of a chart. Throws if there would be too many steps. */
+/** Returns the length of a chart's time buckets. Throws if there would be too many buckets. */
 export function chartTimeStepMsOf(query: QueryString): number {
   const { fromMs, toMs } = query.range;
   const fallback = Math.max(5_000, Math.ceil((toMs - fromMs) / 180 / 5_000) * 5_000);

@@ -3,11 +3,13 @@ import type { TelemetrySourceFilter, TimeRange } from './query-string.ts';
 export interface SeriesQuery extends TelemetrySourceFilter, TimeRange {
   readonly name: string;
   readonly stepMs: number;
-  /** `service`, `instance`, or an attribute of the points or of their resource. */
+  /**
+   * The names to group by: `service`, `instance`, or an attribute of the data points or of their resource.
+   */
   readonly by: readonly string[];
-  /** From 0 to 1, for histograms. */
+  /** The quantiles to compute for histograms, each from 0 to 1. */
   readonly quantiles: readonly number[];
-  /** How the values of several gauge or total series are aggregated. */
+  /** How the values of several gauges, or of several sums that may decrease, are aggregated. */
   readonly combine: Aggregation;
 }
 

@@ -94,7 +94,7 @@ it('shows a step once all live series have reported it, and ignores ended series
 
 it('preserves the rate of a counter when long steps thin out its points', () => {
   const points = Array.from({ length: 40 }, (_, second) =>
-    // The process restarted at 17 s, in the middle of a step.
+    // The process restarted at 17 s, in the middle of a time bucket.
     second < 17 ? counter(second, second * 10) : counter(second, (second - 17) * 10, { since: 17 }),
   );
   take(...points);

@@ -16,7 +16,7 @@ export interface SeriesResult {
   /** Undefined if there is no metric with that name. */
   readonly kind: SeriesKind | undefined;
   readonly stepMs: number;
-  /** Start of each step. */
+  /** The start time of each time bucket. */
   readonly timesMs: readonly number[];
   readonly groups: readonly SeriesGroupResult[];
   /** There are more groups than the result holds. */
@@ -135,8 +135,9 @@ function valuesOf(
 }
 
 /**
- * Reads the points of the range, plus the one before, which the first step needs, and the one after.
- * Cumulative points are thinned to the last one for each quarter step and start time.
+ * Reads the data points in the range, plus the point before it, which the first time bucket needs, and the
+ * point after it. Cumulative points are downsampled to the last point for each quarter of a bucket and each
+ * start time.
  */
 function readingsOf(
   slice: TelemetryFileReader,
@@ -146,8 +147,8 @@ function readingsOf(
 ): SeriesReading<Distribution>[] {
   const gapMs = limits.pointGapMs;
   const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];
-  // Thin the points only if quarter steps align exactly with steps, so that no quarter also contains the
-  // preceding point.
+  // Downsample only if a time bucket divides exactly into quarters, so that the point before the range is
+  // never grouped with points inside it.
   const isThinned = !isDelta && stepMs % 4 === 0;
   const rows = isThinned
     ? slice.all(`${latestOfEach} ${within} GROUP BY time / ?, start ORDER BY at`, ...range, stepMs / 4)

@@ -14,7 +14,10 @@ export interface TraceQuery extends TelemetrySourceFilter, PageQuery {
   readonly durationMaxMs: number;
   /** Only spans that failed. */
   readonly onlyErrors: boolean;
-  /** Only traces in which a request was served, not background calls that a service starts itself. */
+  /**
+   * Selects only traces in which an incoming request was served, not background calls that a service starts
+   * itself.
+   */
   readonly onlyServed: boolean;
   /** Only traces that failed as a whole: the client got no successful response, even after retries. */
   readonly onlyFailed: boolean;
@@ -67,7 +70,8 @@ const isError = `id % ${recordIdLayout.marks} = 1`;
 const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
 
 /**
- * Returns the latest traces with a span that matches every filter. One with several may be on several pages.
+ * Returns the latest traces with a span that matches every filter. A trace with several matching spans may
+ * appear on more than one page.
  */
 export function findTraces(archive: TelemetryArchive, query: TraceQuery): TracePage {
   const found = new Set<string>();

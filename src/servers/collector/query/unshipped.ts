@@ -11,7 +11,7 @@ export type ShippingCursor = Readonly<Record<string, readonly [seq: number, id: 
 
 export interface UnshippedLogs {
   readonly documents: readonly LogDocument[];
-  /** The cursor once they are shipped. */
+  /** The cursor to store once these records have been shipped. */
   readonly cursor: ShippingCursor;
   readonly isLast: boolean;
 }
@@ -50,7 +50,7 @@ function rowsAfter(
   count: number,
 ): Iterable<SqliteRow> {
   const hasOrder = slice.all("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").length > 0;
-  // A slice written by an earlier release has no arrival order, so its record ids are used instead.
+  // A telemetry file written by an earlier release has no arrival order, so its record ids are used instead.
   const order = hasOrder ? 'log_order' : '(SELECT id AS seq, id FROM logs)';
   // A power cut may have lost shipped records, and new records may have taken their positions. The whole
   // telemetry file is then resent.

@@ -15,12 +15,16 @@ interface BulkItem {
   readonly create?: { readonly status: number; readonly error?: { type?: string; reason?: string } };
 }
 
-/** Sends to the bulk API of Elasticsearch or OpenSearch, once the template and the policy are there. */
+/**
+ * Sends to the bulk API of Elasticsearch or OpenSearch, after installing the index template and the retention
+ * policy.
+ */
 export function elasticsearchSender(destination: ShippingDestination, log: Logger): LogDocumentSender {
   let isPrepared = false;
   return async (documents) => {
     if (!isPrepared) await prepare(destination, log);
-    // If the request fails, prepare again: the next connection may reach a new cluster.
+    // If the request fails, install the index template and the retention policy again, because the next
+    // connection may reach a new cluster.
     isPrepared = false;
     const body = documents.map(bulkLines).join('');
     const path = '/_bulk?filter_path=items.*.status,items.*.error';
@@ -33,7 +37,10 @@ export function elasticsearchSender(destination: ShippingDestination, log: Logge
   };
 }
 
-/** An id is unique only within an index, so the line's own time chooses the index. */
+/**
+ * A document id is unique only within an index, so the index is chosen by the log record's own timestamp,
+ * which stays the same on a retry.
+ */
 function bulkLines(document: LogDocument): string {
   const day = document['@timestamp'].slice(0, 10).replaceAll('-', '.');
   const action = { create: { _index: `${name}-${day}`, _id: document.event.id } };
@@ -52,7 +59,10 @@ function outcomeOf({ create: { status, error } = { status: 500 } }: BulkItem): S
 const shipped = async (file: string) =>
   JSON.parse(await readFile(new URL(`../../../../deploy/elk/${file}`, import.meta.url), 'utf8'));
 
-/** Installs what is missing, and leaves an operator's own versions alone. */
+/**
+ * Installs the index template and the retention policy if they are missing, and leaves an operator's own
+ * versions alone.
+ */
 async function prepare(destination: ShippingDestination, log: Logger): Promise<void> {
   const install = async (path: string, body: object): Promise<boolean> => {
     let reply = await destination.request('GET', path);
@@ -60,7 +70,8 @@ async function prepare(destination: ShippingDestination, log: Logger): Promise<v
     // 409 means that another collector created it first.
     if (reply.status < 300 || reply.status === 409) return true;
     if (reply.status >= 500 || reply.status === 401 || reply.status === 429) requireShippingSuccess(reply);
-    // Failing to install these is only a warning, because write-only credentials are enough for shipping.
+    // Failing to install the index template or the retention policy is only a warning, because write-only
+    // credentials are enough for shipping.
     log.warn({
       error: `${path} was not installed (${reply.status} ${reply.text.slice(0, 200)}): install it by hand.`,
     });

@@ -4,7 +4,7 @@ import { describeError } from '../../../foundation/std/index.ts';
 
 export interface ShippingSettings {
   readonly kind: 'elasticsearch' | 'logstash';
-  /** Without credentials, so it may be logged. */
+  /** The destination's URL. It contains no credentials, so it may be logged. */
   readonly url: string;
   readonly authorization: string | undefined;
   /** PEM text of the certificate authorities to trust in place of the system's. */

@@ -47,7 +47,7 @@ export class LogShipper {
   readonly #destination: ShippingDestination;
   readonly #send: LogDocumentSender;
   readonly #running: Promise<void>;
-  /** When the shipper last had shipped all stored logs; at first, its start time. */
+  /** The last time at which all stored logs had been shipped. Initially it is the shipper's start time. */
   #caughtUpMs: number;
   #rejectionLoggedMs = Number.NEGATIVE_INFINITY;
   #failures = 0;
@@ -139,7 +139,8 @@ export class LogShipper {
           again.push(document);
           delay = outcome.why;
         } else if (document.labels === undefined) this.#reject(outcome.why);
-        // Only labels can exceed an index's field limit, so they are dropped. The message has them as text.
+        // Only labels can exceed an index's field limit, so the document is resent without them. Its message
+        // still contains them as text.
         else again.push({ ...document, labels: undefined });
       }
       left = again;

@@ -129,7 +129,7 @@ it('ships each line to Logstash under one id, despite old files, resends and SIG
 
   await send(await plain.start(), logsRequest(lines('old')), 'a');
   await plain.stop();
-  // The previous release had neither table.
+  // Simulate a telemetry file of the previous release, which had neither of these two tables.
   const slice = new DatabaseSync(telemetryFilePathOf(folder, listTelemetryFileStartTimes(folder)[0]));
   slice.exec('DROP TABLE log_order; DROP TABLE log_requests');
   slice.close();

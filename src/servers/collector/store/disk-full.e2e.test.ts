@@ -30,7 +30,7 @@ it.runIf(mayMount)('drops the oldest slices on a full disk, and fails if that is
       endMs: startMs + hourMs,
     });
 
-    // This request exceeds the disk even after all old slices are dropped.
+    // This request does not fit on the disk even after all old telemetry files are deleted.
     expect(() => take(12, 8_000)).toThrow('The collector cannot write to its disk');
     take(13);
     expect(latest()).toBe('13');

@@ -10,7 +10,10 @@ import { limits } from '../limits.ts';
 export const recordIdLayout = {
   /** The number of ids per millisecond. `id / perMs` is the time. */
   perMs: 2 ** 25,
-  /** The number of ids per sequence position. `id % perPlace` is the origin: source and mark. */
+  /**
+   * The number of ids per sequence position within a millisecond. `id % perPlace` encodes the record's source
+   * and its log level or span failure flag.
+   */
   perPlace: 2 ** 15,
   marks: 8,
 } as const;

@@ -1,6 +1,6 @@
 /**
- * A slice is a SQLite file with the telemetry of one period. Retention deletes whole files, which is cheap
- * and frees the space at once.
+ * Each SQLite file holds the telemetry of one period. Retention deletes whole files, which is cheap and frees
+ * the space at once.
  */
 
 /**
@@ -49,8 +49,8 @@ export const telemetrySchemaSql = `
 `;
 
 /**
- * Additions to the schema, applied to new slices and to those of the previous release. That release can still
- * read them afterwards.
+ * Additions to the schema, applied to new telemetry files and to files written by the previous release. That
+ * release can still read the files afterwards.
  */
 export const schemaAdditionsSql = `
   -- Ids follow the senders' clocks, so a cursor needs the order of arrival.

@@ -195,7 +195,10 @@ export class TelemetryFileWriter {
   }
 }
 
-/** Returns the id, or why there is none. `tooMany` means that the telemetry file is at its limit. */
+/**
+ * Returns the row id for a key, or the reason why none could be assigned. `tooMany` means that the telemetry
+ * file is at its cardinality limit.
+ */
 function idOf(
   known: Map<string, number>,
   { add, find }: { readonly add: StatementSync; readonly find: StatementSync },
@@ -208,7 +211,7 @@ function idOf(
   const key = text.length > limits.knownKeyCharsMax ? hash('sha256', text, 'base64') : text;
   const found = known.get(key);
   if (found !== undefined) return found;
-  // The insert returns nothing at the limit, but the row may already exist.
+  // At the cardinality limit the insert returns no row, so look the row up in case it already exists.
   const row = (add.get(...values) ?? find.get(...values)) as { readonly id: number } | undefined;
   if (row === undefined) return tooMany;
   known.set(key, row.id);

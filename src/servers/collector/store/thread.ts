@@ -25,7 +25,7 @@ export type TelemetryStoreRequest =
 export interface TelemetryStoreResult {
   readonly stored: number;
   readonly refused: readonly (readonly [RejectionReason, number])[];
-  /** One sentence; empty when nothing was refused. */
+  /** One sentence that explains why records were rejected, or the empty string if none were. */
   readonly message: string;
 }
 

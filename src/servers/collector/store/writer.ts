@@ -30,17 +30,20 @@ export type TelemetryWriterEvent =
 export type DropReason = 'age' | 'budget' | 'full-disk';
 
 /**
- * Writes to the latest slice (the SQLite file with one period of telemetry), rotates slices, and deletes the
- * oldest.
+ * Writes to the latest telemetry file (a SQLite file that covers one period), rotates the files, and deletes
+ * the oldest.
  */
 export class TelemetryWriter {
   readonly #options: TelemetryWriterOptions;
   readonly #observe: (event: TelemetryWriterEvent) => void;
-  /** Bytes of the slices that are not written to, the oldest first. */
+  /** The sizes in bytes of the telemetry files that are no longer written to, oldest first. */
   readonly #closed = new Map<number, number>();
-  /** Undefined before the first write, and when the disk had no room for a new one. */
+  /**
+   * The current telemetry file. Undefined before the first write, and when the disk had no room for a new
+   * file.
+   */
   #slice: TelemetryFileWriter | undefined;
-  /** The slice has reached its limit of instances or series. */
+  /** The current telemetry file has reached its limit of instances or series. */
   #isAtCardinalityLimit = false;
 
   constructor(
@@ -59,12 +62,13 @@ export class TelemetryWriter {
   }
 
   /**
-   * Stores all batches atomically. Returns, for each, what exceeded the slice's cardinality limits. Throws
-   * `unavailable` if the disk write fails.
+   * Stores all batches atomically. Returns, for each batch, the counts of records that exceeded the telemetry
+   * file's cardinality limits. Throws `unavailable` if the disk write fails.
    */
   write(batches: readonly TelemetryBatch[], nowMs: number): RejectionCounts[] {
     const slice = this.#slice;
-    // This is checked before the retry loop, or on a full disk every attempt would start another slice.
+    // Rotation is checked before the retry loop. Otherwise, on a full disk, every attempt would create
+    // another telemetry file.
     if (slice !== undefined && !this.#isWritable(slice.startMs, slice.bytes, nowMs)) this.close();
     for (let isSecond = false; ; ) {
       try {
@@ -83,7 +87,7 @@ export class TelemetryWriter {
     }
   }
 
-  /** The next write opens a new slice. */
+  /** Closes the current telemetry file. The next write opens a new file. */
   close(): void {
     const slice = this.#slice;
     if (slice === undefined) return;
@@ -93,7 +97,7 @@ export class TelemetryWriter {
     this.#closed.set(slice.startMs, telemetryFileSizeBytes(this.#options.folder, slice.startMs));
   }
 
-  /** Returns the current slice, and creates one if there is none. */
+  /** Returns the current telemetry file, and creates one if there is none. */
   #open(nowMs: number): TelemetryFileWriter {
     if (this.#slice !== undefined) return this.#slice;
     const { folder } = this.#options;
@@ -109,7 +113,7 @@ export class TelemetryWriter {
     return this.#slice;
   }
 
-  /** Continues the latest slice after a restart, if possible. */
+  /** Reopens the newest telemetry file after a restart, if it is still writable. */
   #resume(nowMs: number): void {
     const [startMs, bytes = 0] = [...this.#closed].at(-1) ?? [];
     if (startMs === undefined || !this.#isWritable(startMs, bytes, nowMs)) return;
@@ -127,13 +131,16 @@ export class TelemetryWriter {
     return isCurrent && bytes < this.#capacityBytes * limits.sliceShare;
   }
 
-  /** The space available to all slices. On a disk smaller than the budget, one slice must not fill it. */
+  /**
+   * The space available to all telemetry files. It accounts for a disk that is smaller than the budget, so
+   * that a single file cannot fill the disk.
+   */
   get #capacityBytes(): number {
     const { folder, bytesMax } = this.#options;
     return Math.min(bytesMax, this.#bytes + freeDiskBytes(folder));
   }
 
-  /** The total size of all slices. */
+  /** The total size of all telemetry files. */
   get #bytes(): number {
     let bytes = this.#slice?.bytes ?? 0;
     for (const closed of this.#closed.values()) bytes += closed;
@@ -155,13 +162,13 @@ export class TelemetryWriter {
     }
   }
 
-  /** Returns the end time of the oldest slice, which is where the next one starts. */
+  /** Returns the end time of the oldest telemetry file, which is the start time of the next file. */
   #endOfOldest(nowMs: number): number {
     const [, second = this.#slice?.startMs ?? nowMs] = this.#closed.keys();
     return second;
   }
 
-  /** Returns false if only the current slice is left. */
+  /** Deletes the oldest telemetry file. Returns false if only the current file remains. */
   #dropOldest(why: DropReason, nowMs: number): boolean {
     const [startMs] = this.#closed.keys();
     if (startMs === undefined) return false;

@@ -49,7 +49,7 @@ export class LiveTailStreams {
     response.write(formatEvent('records', { records, left }));
   }
 
-  /** Ends all tails. No new ones are opened by this time. */
+  /** Ends all live tails. It is called only once no new tails can be opened. */
   close(): void {
     for (const [tail, response] of this.#open) this.#end(tail, response, 'The collector stops.');
     this.#keepAlive?.cancel();

@@ -134,7 +134,10 @@ const words =
   'stock cache miss hit replica leader election commit append disk slow queue full drained started ready';
 const vocabulary = words.split(' ');
 
-/** Records of one instance, five to a trace. Only their time changes. */
+/**
+ * A reusable request with the log records of one instance, five per trace. Only their timestamps change
+ * between sends.
+ */
 class Request {
   readonly #body: Buffer;
   readonly #timesAt: number[] = [];

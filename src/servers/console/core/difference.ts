@@ -38,7 +38,8 @@ export function isEmptyDelta({ set, gone }: ConsoleTablesDelta): boolean {
 }
 
 /**
- * Whether an instance was added or removed, changed its state, or began or ceased to be avoided by a caller.
+ * Whether an instance was added or removed, changed its state, or was ejected, skipped or readmitted by a
+ * caller's load balancer.
  */
 export const hasInstanceStateChanged = (earlier: ConsoleTables, later: ConsoleTables): boolean =>
   statesOf(earlier) !== statesOf(later);

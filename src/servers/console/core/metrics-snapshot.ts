@@ -13,7 +13,7 @@ export interface RequestStats {
 
 /** An instance's counters. Its served requests include HTTP, gRPC and messages. */
 interface Counters extends RequestStats {
-  /** Its outgoing attempts, by upstream name. */
+  /** The instance's outgoing call attempts, by upstream name. */
   readonly calls: ReadonlyMap<string, RequestStats>;
   readonly shed: number;
   readonly cpuS: number;

@@ -81,7 +81,8 @@ it('shows why callers have ejected an instance, and when they probe it next', ()
   expect(instances['b-2']?.doubts).toEqual([
     { caller: 'a-1', use: 'ejected', breaker: 'open', why: '5 failures in a row', probeAtMs: 5_000 },
   ]);
-  // Edge metrics cover the same interval as service metrics, regardless of the balancers' own statistics.
+  // The metrics of calls between services cover the same interval as service metrics, regardless of the load
+  // balancers' own statistics.
   expect(edges['a>b']).toMatchObject({ perS: 20, errorsPerS: 2, p99Ms: 49.5, retriesLeft: 12 });
   // A service without metrics shows the traffic that its callers observe.
   expect(services.b).toMatchObject({ perS: 20, errorsPerS: 2, p99Ms: 49.5, p50Ms: null });

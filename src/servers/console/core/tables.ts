@@ -24,7 +24,7 @@ export interface MetricsScrape {
   readonly atMs: number;
   /** Undefined where there are no metrics. */
   readonly snapshot: MetricsSnapshot | undefined;
-  /** Undefined for the first scrape. */
+  /** The instance's activity since the previous scrape. Undefined for the first scrape. */
   readonly done: InstanceMetricsDelta | undefined;
   readonly upstreams: readonly UpstreamState[];
 }
@@ -34,8 +34,8 @@ export const processIdentityOf = ({ pid, incarnation }: ProcessRow): MetricsScra
   incarnation ?? pid;
 
 /**
- * Builds the tables from the process list of `up`, each instance's metrics, and each caller's view of its
- * upstreams. Stale scrapes are ignored.
+ * Builds the console's tables from the process list of `holdfast up`, each instance's metrics, and the
+ * upstream state that each caller's load balancer reports. Stale scrapes are ignored.
  */
 export function buildConsoleTables(
   processes: readonly ProcessRow[],
@@ -82,7 +82,7 @@ interface CallerView {
   readonly endpoint: EndpointState;
 }
 
-/** Collects the callers' views of each instance. */
+/** Groups by instance the state that each caller's load balancer reports about that instance. */
 function callerViewsIn(
   scrapes: ReadonlyMap<string, MetricsScrape>,
 ): ReadonlyMap<string, readonly CallerView[]> {
@@ -141,7 +141,10 @@ interface CallSource {
   readonly isFresh: boolean;
 }
 
-/** Keeps the edges of a caller that is down, with no traffic, since it calls again once it is back. */
+/**
+ * Builds the traffic rows for calls between services. A caller that is down keeps its rows, with no traffic,
+ * since it will call again once it restarts.
+ */
 function edgesOf(
   processes: readonly ProcessRow[],
   scrapes: ReadonlyMap<string, MetricsScrape>,

@@ -69,7 +69,7 @@ function RunningDrill() {
   );
 }
 
-/** Whether a path is a screen's own or below it: `/requests` and `/requests/7a`. */
+/** Whether `path` equals `to` or is nested under it, as `/requests/7a` is under `/requests`. */
 export const isPathWithin = (path: string, to: string): boolean =>
   to === '/' ? path === '/' : path === to || path.startsWith(`${to}/`);
 

@@ -1,8 +1,9 @@
-/** Periods and bounds of the page. */
+/** Intervals and limits of the console's browser app. */
 export const limits = {
   pastMs: 15 * 60_000,
   /**
-   * Interval of full snapshots, which are also kept at each state change. Service metrics are always kept.
+   * The interval between stored full snapshots. A snapshot is also stored at each state change, and service
+   * metrics are stored at every update.
    */
   momentStepMs: 5_000,
   /** The longest and the shortest time range of a chart. */
@@ -15,7 +16,7 @@ export const limits = {
   /** Data older than this is marked as stale. */
   oldMs: 5_000,
   noticeMs: 8_000,
-  /** Lines of a live tail that stay on the page. */
+  /** The maximum number of live-tail log lines that stay displayed. */
   tailLinesMax: 500,
   pollMs: 5_000,
   facetValues: 14,

@@ -1,6 +1,6 @@
 import { observableValue, useObservable } from './live/cell.ts';
 
-// The token is in the cookie now. Removing it keeps it out of links and screenshots.
+// The access token is in the cookie now. Removing it from the URL keeps it out of links and screenshots.
 if (new URLSearchParams(location.search).has('token')) history.replaceState(null, '', location.pathname);
 
 /** The current path and query: `/logs?service=toystore`. */

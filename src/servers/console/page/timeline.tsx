@@ -63,7 +63,8 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
           type="range"
           aria-label="Selected time"
           aria-valuetext={atMs === undefined ? 'now' : formatTimeOfDay(atMs)}
-          // The range is a whole number of steps, so that the last step ends at the current time.
+          // The slider's range is a whole number of increments, so that its last position is the current
+          // time.
           min={toMs - Math.floor((toMs - fromMs) / stepMs) * stepMs}
           max={toMs}
           step={stepMs}
@@ -71,7 +72,8 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
           disabled={!live}
           onChange={({ target }) => {
             const wanted = Number(target.value);
-            // The last step counts as live, because the current time advances during a drag.
+            // The slider's last increment selects the live view, because the current time advances during a
+            // drag.
             displayedTimeMs.set(wanted > toMs - stepMs ? undefined : wanted);
           }}
         />

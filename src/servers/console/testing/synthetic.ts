@@ -8,7 +8,7 @@ import {
   type RunningSystemList,
 } from '../../../operations/control/index.ts';
 
-/** Simulates `up` and any number of instances in one process, with changing metrics. */
+/** Simulates `holdfast up` and any number of instances in one process, with changing metrics. */
 export class SyntheticTopology {
   readonly controlPort: number;
   readonly #servers: readonly Server[];

@@ -51,7 +51,10 @@ export class ConfigFile {
   #invalidOnce: string | undefined;
   #isReading = false;
 
-  /** Rejects with `invalid_argument` when the file cannot be used: there is no good config yet. */
+  /**
+   * Rejects with `invalid_argument` if the file is unreadable or invalid, because there is no earlier config
+   * to fall back on.
+   */
   static async open(file: string): Promise<ConfigFile> {
     const content = await read(file);
     if (content.text === undefined) throw new HoldfastError('invalid_argument', content.why);

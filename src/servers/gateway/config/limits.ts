@@ -1,12 +1,18 @@
 /** The settings that apply unless the config or the environment overrides them. */
 export const gatewayConfigDefaults = {
-  /** The timeout until an attempt's response begins. A whole request gets a multiple of it. */
+  /**
+   * The timeout until an attempt's response begins. The timeout of a whole request is a multiple of this
+   * value.
+   */
   attemptTimeoutMs: 2_000,
   timeoutFactor: 3,
   attemptsMax: 3,
   /** Requests in flight at one instance. */
   inFlightMax: 256,
-  /** Applies per user, or per address without a user, across all routes without a limit of their own. */
+  /**
+   * The default rate limit. It applies per user, or per address for anonymous requests, and is shared by all
+   * routes without a limit of their own.
+   */
   rateLimit: { perS: 1_000, burst: 2_000, by: 'user' },
   audience: 'gateway',
   bodyBytesMax: 16 * 1024 * 1024,

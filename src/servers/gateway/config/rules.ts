@@ -34,7 +34,7 @@ export interface GatewayRules {
   readonly transactions: readonly string[];
   readonly auth: AuthRules | undefined;
   readonly trustedPeers: readonly string[];
-  /** The values of the config that can never match, for the log. */
+  /** Warnings to log about config values that can never match a request. */
   readonly warnings: readonly string[];
 }
 
@@ -49,10 +49,13 @@ export interface AuthRules {
 export interface RouteRules extends RoutePattern {
   /** The name in logs, metrics and output, such as `GET,POST /chat/*`. */
   readonly name: string;
-  /** The name without the methods, by which requests are counted. */
+  /** The route's name without its HTTP methods. Requests are counted under this name. */
   readonly template: string;
   readonly service: string;
-  /** For a route to the coordinator: a module, `status` or `cancel`. */
+  /**
+   * For a route to the transaction coordinator: the module that defines the transaction, or the built-in
+   * operation `status` or `cancel`.
+   */
   readonly transaction: string | undefined;
   readonly auth: 'none' | 'optional' | 'required';
   /** The timeout of the whole request. */
@@ -63,10 +66,13 @@ export interface RouteRules extends RoutePattern {
    * used.
    */
   readonly isAttemptTimeoutSoft: boolean;
-  /** The timeout if the route itself sets one. Only this applies to gRPC, whose streams may idle for long. */
+  /**
+   * The timeout that the route itself sets, if any. gRPC calls use only this timeout and no default, because
+   * their streams may be idle for long.
+   */
   readonly ownTimeoutMs: number | undefined;
   readonly attemptsMax: number;
-  /** If undefined, the HTTP method decides. */
+  /** Whether the route's requests are idempotent. If undefined, the HTTP method decides. */
   readonly idempotent: Route['idempotent'];
   /** Undefined if the route has no rate limit. */
   readonly rateLimit: RateLimitRules | undefined;
@@ -79,7 +85,10 @@ export interface RouteRules extends RoutePattern {
   /** If undefined, the token is forwarded unless it is large. */
   readonly forwardToken: boolean | undefined;
   readonly priority: 'critical' | 'normal' | 'sheddable';
-  /** The share of the service's in-flight limit up to which this route is admitted. */
+  /**
+   * This route's requests are admitted only while the service's in-flight requests are below this fraction of
+   * its concurrency limit.
+   */
   readonly roomShare: number;
 }
 
@@ -110,7 +119,10 @@ export interface ServiceRules {
   readonly inFlightMax: number;
 }
 
-/** Resolves a validated config. The precedence is: the route, `given`, its service, the config's defaults. */
+/**
+ * Computes the effective settings of a validated config. In order of precedence, they come from the route,
+ * the environment (`given`), the route's service, and the config's defaults.
+ */
 export function resolveGatewayRules(written: GatewayConfig, given: GatewayDefaults): GatewayRules {
   const config = { ...written, routes: [...written.routes.map(withService), ...controlRoutes(written)] };
   const names = new Set(config.routes.map(({ service }) => service));
@@ -168,7 +180,10 @@ function withService(route: Route): ServedRoute {
   return { ...route, ...terms, service: coordinatorServiceName };
 }
 
-/** The routes that show and cancel transactions. They take their style from the first transaction route. */
+/**
+ * Builds the routes that show and cancel transactions. They take their error format and CORS settings from
+ * the first transaction route.
+ */
 function controlRoutes({ routes, auth }: GatewayConfig): ServedRoute[] {
   const first = routes.find(({ transaction }) => transaction !== undefined);
   if (first === undefined) return [];
@@ -181,7 +196,10 @@ function controlRoutes({ routes, auth }: GatewayConfig): ServedRoute[] {
   ];
 }
 
-/** Adds a key that is equal for routes that admit the same requests to the same service. */
+/**
+ * Adds the route's `admission` key. Two routes have the same key if they accept the same requests and forward
+ * them to the same service.
+ */
 function withAdmission(route: RouteRules): RouteRules {
   const { service, transaction, prefix, keepPrefix, hashBy, forwardToken } = route;
   const { auth, rateLimit, bodyBytesMax, priority, cors } = route;

@@ -1,6 +1,8 @@
 import { BlockList, isIP } from 'node:net';
 
-/** Whether an address, as a socket names it, is among these addresses and CIDRs. */
+/**
+ * Returns a predicate that tests whether a socket's remote address matches one of these addresses and CIDRs.
+ */
 export function trustedPeerPredicate(peers: readonly string[]): (address: string) => boolean {
   const list = new BlockList();
   for (const peer of peers) {

@@ -31,7 +31,8 @@ export function coordinatorService(
   return defineService({
     name: coordinatorServiceName,
     database: { migrations: [] },
-    // No drain delay is needed, because its gateway has finished all requests by then.
+    // No drain delay is needed, because the gateway has finished all its requests by the time the coordinator
+    // stops.
     limits: { drainNoticeMs: 0, drainQuietMs: 0 },
     async http(app, context) {
       const routes = new Map<string, TransactionRoute>();

@@ -51,7 +51,8 @@ export class ConcurrencyLimit {
     if (this.#usualMs > 2 * latencyMs) this.#usualMs *= 0.9;
     // Leave the limit unchanged if the load is far below it, because latency then says nothing about it.
     if (this.#inFlightMax < this.#estimate * limits.concurrencyUsedMin) return;
-    // For fast responses, a difference of a few milliseconds is noise.
+    // A constant is added to both latencies, because for fast responses a difference of a few milliseconds is
+    // noise.
     const gradient = (this.#usualMs + limits.latencyNoiseMs) / (latencyMs + limits.latencyNoiseMs);
     const wanted =
       this.#estimate * Math.min(1, Math.max(limits.gradientMin, gradient)) + limits.concurrencyHeadroom;

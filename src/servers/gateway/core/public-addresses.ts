@@ -3,7 +3,7 @@
  * `proxy_redirect` and `proxy_cookie_path`. The service sees neither the route's prefix nor the public host.
  */
 export interface ProxyRedirectRewrite {
-  /** What the route took off the path: `/shop`, or the empty string. */
+  /** The prefix that the route stripped from the path, such as `/shop`, or the empty string. */
   readonly prefix: string;
   /** The path and query that the service was sent. */
   readonly path: string;
@@ -45,7 +45,8 @@ function publicUrl(reference: string, translation: ProxyRedirectRewrite, authori
   if (own === null || !isInstance(own, authority)) return reference;
   const resolved = own.pathname + own.search + own.hash;
   if (!reference.startsWith('/') && !origin.test(reference)) {
-    // A relative reference stays as it is if it leads to the same place from the client's address.
+    // A relative URL is left unchanged if it leads to the same resource when resolved against the URL that
+    // the client requested.
     const seen = URL.parse(reference, `http://${authority}${prefix}${isBare ? path.slice(1) : path}`);
     const isSame = seen?.pathname === prefix + own.pathname || /^([?#]|$)/.test(reference);
     return isSame ? reference : safe(prefix + resolved);

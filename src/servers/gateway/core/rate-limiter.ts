@@ -10,7 +10,7 @@ export interface RateLimitDecision {
   readonly isAllowed: boolean;
   /** Requests that the client may still send at this moment. */
   readonly remaining: number;
-  /** Whole seconds until it may send a whole burst again. */
+  /** Whole seconds until the client may send a full burst again. */
   readonly resetS: number;
   /** Whole seconds until the next request is allowed; 0 when this one is. */
   readonly retryAfterS: number;

@@ -33,7 +33,10 @@ export class RateLimitTable {
     return memory;
   }
 
-  /** Replaces the client's time with the result of `next`, which gets 0 for an unknown client. */
+  /**
+   * Replaces the time at which the client's burst allowance is full again with the result of `next`. `next`
+   * gets the stored time, or 0 for an unknown client.
+   */
   update(client: string, next: (fullAtMs: number) => number): void {
     const low = hash32(client, this.#seeds[0]);
     // The hash has 53 bits, so it fits a number. It is never 0, which marks an empty slot.

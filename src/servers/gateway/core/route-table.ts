@@ -25,7 +25,7 @@ export interface FoundRoute<Route> {
   readonly route: Route;
   /** Path and query for the service. */
   readonly path: string;
-  /** What was taken off the path: `/shop`, or the empty string. */
+  /** The prefix that was stripped from the path, such as `/shop`, or the empty string. */
   readonly prefix: string;
   /** The raw value of each `:name` parameter, or undefined if the route has none. */
   readonly params: Readonly<Record<string, string>> | undefined;

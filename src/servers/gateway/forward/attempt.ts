@@ -48,7 +48,7 @@ export interface ForwardedAttemptOwner {
 interface HeldResponse {
   readonly head: string;
   readonly bytes: Buffer[];
-  /** The connection or link broke before the end of the body. */
+  /** The HTTP connection or multiplexed link broke before the end of the body. */
   isTruncated?: boolean;
 }
 
@@ -80,7 +80,10 @@ export class ForwardedAttempt implements Sending, ConnectionListener, Multiplexe
     return this.#forwarding.request.upgrade !== undefined;
   }
 
-  /** Uses the instance's link if it can carry the request, and otherwise a connection. */
+  /**
+   * Sends the request over the multiplexed link to the instance if possible, and otherwise over an HTTP
+   * connection.
+   */
   begin(): void {
     const { instance } = this.target;
     if (takesForwarded(instance) && this.#forwarding.fitsLink) {

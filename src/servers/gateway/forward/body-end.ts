@@ -33,7 +33,10 @@ export class BodyEndDetector {
     this.#chunks.reset();
   }
 
-  /** Works like `HttpHeadParser.take`. `onData` gets the data of chunks without their framing. */
+  /**
+   * Consumes body bytes. Returns the offset at which the body ends, `httpHeadIncomplete` or
+   * `httpHeadInvalid`, like `HttpHeadParser.take`. `onData` gets the data of chunks without their framing.
+   */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void = ignore): number {
     if (this.#left === untilCloseBodyLength) return httpHeadIncomplete;
     if (this.#left === chunkedBodyLength) {

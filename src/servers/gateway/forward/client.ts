@@ -89,7 +89,7 @@ export class ClientConnection {
 
   /** Starts with the first bytes, which the listener has already read. */
   begin(bytes: Buffer): void {
-    // The socket is read in any case, so that a disconnect is noticed.
+    // Always keep reading from the socket, so that a disconnect is noticed.
     this.socket.resume();
     this.#take(bytes);
   }

@@ -13,14 +13,14 @@ import { limits } from '../limits.ts';
 import { BodyEndDetector } from './body-end.ts';
 import { gatewayHeaderNameTable } from './headers.ts';
 
-/** Where a response comes from: a connection, or a stream of a link. */
+/** The source of an upstream response: an HTTP connection, or one stream of a multiplexed link. */
 export interface UpstreamResponseSource {
   readonly socket: { pause(): void; resume(): void };
   /** The instance's `host:port`. */
   readonly authority: string;
   readonly reader: ResponseReader;
   readonly bodyEnd: BodyEndDetector;
-  /** The number of responses that it has carried. */
+  /** The number of responses that this connection has carried. */
   readonly served: number;
   /** A byte of the current response has arrived. */
   readonly hasResponseBegun: boolean;
@@ -50,7 +50,7 @@ export interface ConnectionListener extends ResponseListener {
   connected(connection: InstanceConnection): void;
   /** An interim response (1xx), such as 100 Continue. */
   informed(connection: InstanceConnection): void;
-  /** Called when the server has switched protocols. The user owns the connection from then on. */
+  /** Called when the server has switched protocols. The listener owns the connection from then on. */
   switched(connection: InstanceConnection, bytes: Buffer): void;
   drained(): void;
 }
@@ -228,7 +228,8 @@ export class InstanceConnection implements UpstreamResponseSource {
     const { user } = this;
     const isWhole = this.#isInBody && this.reader.bodyLength === untilCloseBodyLength;
     if (isWhole) this.user = undefined;
-    // It leaves the pool immediately, because a non-idempotent request sent on it would be lost.
+    // An idle connection is removed from the pool immediately, because a non-idempotent request sent on it
+    // would be lost.
     if (this.user === undefined) this.#released(this, false);
     else this.socket.destroy();
     if (isWhole) user?.ended(this);

@@ -34,7 +34,7 @@ export interface ForwardedRequest extends ProxyRedirectRewrite {
   readonly trace: TraceContext;
   /** Header lines that the gateway adds to the response, with their line ends. */
   readonly responseLines: string;
-  /** `responseLines` grant the client's origin access. */
+  /** Whether `responseLines` contain CORS headers that allow the client's origin. */
   readonly hasCors: boolean;
 }
 
@@ -72,7 +72,7 @@ export class RequestForwarder
   readonly request: ForwardedRequest;
   readonly isRepeatable: boolean;
   readonly #observer: ForwardingObserver;
-  /** The client has left. */
+  /** The client has disconnected. */
   isGone = false;
   /** The HTTP status sent to the client, or 0 if none was sent. */
   status = 0;
@@ -125,7 +125,7 @@ export class RequestForwarder
     if (this.isGone) upstream.cancel(call);
   }
 
-  // Callbacks from the call core.
+  // Callbacks from the state machine that runs the call's attempts and retries.
 
   override send(target: Target): ForwardedAttempt {
     if (this.#hasLostBody) throw bodyNotReplayableError();
@@ -178,7 +178,8 @@ export class RequestForwarder
   clientGone(): void {
     this.isGone = true;
     this.#dropHeld();
-    // Cancelling the call would not close a failure response in progress, because its call has already ended.
+    // Destroy the upstream response directly. Cancelling the call would not close an error response that is
+    // still streaming, because that call has already ended.
     this.#responding?.destroy();
     this.#finish();
     if (this.#call !== undefined) this.#upstream?.cancel(this.#call);
@@ -187,7 +188,8 @@ export class RequestForwarder
   // Events from the instance.
 
   /**
-   * Whether the request can be sent over a link, which requires that it is small and has been fully received.
+   * Whether the request can be sent over a multiplexed link, which requires that it is small and has been
+   * fully received.
    */
   get fitsLink(): boolean {
     const { bodyLength, upgrade } = this.request;
@@ -288,7 +290,8 @@ export class RequestForwarder
   }
 
   attemptFailed(attempt: ForwardedAttempt, why: string): void {
-    // An earlier attempt may end while the body goes to a later one.
+    // Check which attempt ended, because an earlier attempt may end while the request body is being sent to a
+    // later attempt.
     if (attempt.target === this.#target) this.#sending = undefined;
     this.#observer.attemptFailed(attempt, why);
   }

@@ -9,7 +9,10 @@ export const gatewayHeaderCodes = {
   internal: headerFieldCodes.firstOwn + 2,
   retryAfter: headerFieldCodes.firstOwn + 3,
   authorization: headerFieldCodes.firstOwn + 4,
-  /** The identity that a client claims, trusted only in lab mode. */
+  /**
+   * The identity that a client claims. It is trusted only with `AUTH=lab`, the compatibility mode without
+   * tokens.
+   */
   claimedUser: headerFieldCodes.firstOwn + 5,
   /** This header announces trailers, so it is forwarded whenever the chunked framing is. */
   trailer: headerFieldCodes.firstOwn + 6,

@@ -94,7 +94,10 @@ async function start({ wrap = (definition) => definition, host = undefined, ...o
   };
   await expect.poll(async () => (await get('/items/1')).status).toBeLessThan(500);
   if (metadata?.forward) await expect.poll(() => httpRequestsOf(() => get('/items/1'))).toBe(0);
-  /** Stops the gateway from reading its link. Its HTTP connections have no `data` listener. */
+  /**
+   * Stops the gateway from reading its multiplexed link, which is the only one of its upstream sockets with a
+   * `data` listener.
+   */
   const stall = () =>
     dialled.find((each) => each.remotePort === port && each.listenerCount('data') > 0).pause();
   return { service, front, seen, get, httpRequestsOf, stall };

@@ -11,8 +11,8 @@ import {
 import { gatewayHeaderNameTable } from './headers.ts';
 
 /**
- * All linked requests share one reader, because a response head arrives whole and is consumed within one
- * call.
+ * All multiplexed requests share one response parser, because a response head arrives whole and is consumed
+ * within one call.
  */
 const reader = new ResponseReader(gatewayHeaderNameTable, http1Limits);
 
@@ -21,7 +21,10 @@ export interface MultiplexedResponseListener extends ResponseListener {
   refused(): void;
 }
 
-/** One request on a stream of the instance's link. Invariant: `ended`, `broken` or `refused` comes last. */
+/**
+ * One request on a stream of the multiplexed link to an instance. Invariant: the last callback to the
+ * listener is `ended`, `broken` or `refused`.
+ */
 export class MultiplexedRequest implements UpstreamResponseSource, StreamHandlers {
   readonly reader: ResponseReader = reader;
   readonly bodyEnd: BodyEndDetector = new BodyEndDetector();

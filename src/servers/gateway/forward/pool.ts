@@ -16,7 +16,7 @@ export class ConnectionPool {
     this.#clock = clock;
   }
 
-  /** Returns an idle connection to the instance, if there is one. */
+  /** Returns an idle connection to the instance, or undefined if the pool has none. */
   take(instance: Instance): InstanceConnection | undefined {
     return this.#idle.get(addressOf(instance))?.pop();
   }

@@ -5,7 +5,7 @@ export interface PortSharingSettings {
   /** The number of workers, which is 1 for a single-threaded gateway. */
   readonly workers: number;
   readonly port: number;
-  /** The option of the same name for `startService`. */
+  /** The value for the `sharesPort` option of `startService`. */
   readonly sharesPort: 'first' | 'further' | undefined;
 }
 

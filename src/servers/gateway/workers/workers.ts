@@ -20,8 +20,8 @@ export interface GatewayWorkerConfig {
 }
 
 /**
- * The further workers of a gateway: threads that listen on its port, too. One that fails is replaced. They
- * drain when the first one does.
+ * The additional workers of a gateway: threads that listen on the same port. A worker that fails is replaced.
+ * They drain when the first worker does.
  */
 export class GatewayWorkerPool {
   readonly #options: GatewayWorkerPoolOptions;

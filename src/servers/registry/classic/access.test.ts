@@ -95,7 +95,7 @@ describe('AUTH', () => {
 
   it.each(['0.0.0.0', '::', '192.168.1.5', 'registry.example'])('rejects lab mode on %s', (listensOn) => {
     expect(() => lab(undefined, listensOn)).toThrow(/^AUTH=lab is for this machine alone, and HOST=/);
-    // Without lab mode, the listen address is not checked.
+    // Unless `AUTH=lab` is set, the listen address is not checked.
     expect(new KeylessRegistrationPolicy({ auth: '', allow: undefined, listensOn }).isLab).toBe(false);
   });
 

@@ -13,9 +13,9 @@ export interface KeylessRegistrationOptions {
 }
 
 /**
- * Decides which hosts may be registered without the cluster key: none or, in lab mode, this machine and those
- * on an allowlist. This matters because passwords are sent to registered hosts. Names are compared as written
- * and not resolved, because DNS may change at any moment.
+ * Decides which hosts may be registered without the cluster key: none by default or, with `AUTH=lab`, this
+ * machine and the hosts on an allowlist. This matters because passwords are sent to registered hosts. Names
+ * are compared as written and not resolved, because DNS may change at any moment.
  */
 export class KeylessRegistrationPolicy {
   readonly isLab: boolean;
@@ -23,7 +23,8 @@ export class KeylessRegistrationPolicy {
   readonly #addresses = new BlockList();
 
   /**
-   * Throws `invalid_argument` for an invalid variable, and `failed_precondition` for lab mode off loopback.
+   * Throws `invalid_argument` for an invalid variable, and `failed_precondition` if `AUTH=lab` is set while
+   * the registry listens on a non-loopback address.
    */
   constructor({ auth, allow, listensOn }: KeylessRegistrationOptions) {
     this.isLab = parseAuth(auth);

@@ -44,19 +44,20 @@ export type RegisterOutcome =
 interface Enrolled {
   readonly enrolment: StoredRegistration;
   /**
-   * The incarnation of its current or next listing. If undefined, a new one is created, unless another
-   * registry lists it.
+   * The incarnation under which the instance is listed, or will be listed next. If undefined, a new
+   * incarnation is created, unless another registry already lists the instance.
    */
   incarnation: string | undefined;
   standing: 'listed' | 'unlisted' | 'refused';
 }
 
 /**
- * Manages the instances registered in the classic form (`POST /register`), which are probed instead of
- * renewing a lease. Each is listed in the common store, with a lease that its successful probes renew.
- * Registries that share the store and the stored registrations (enrolments) thus need not know each other:
- * any that reaches the instance keeps it listed. A removed incarnation never returns, so each listing after a
- * removal needs a new one. If another registry has listed one meanwhile, it is adopted.
+ * Manages the instances registered through `POST /register`, which are probed instead of renewing a lease
+ * themselves. Each is listed in the registry's store, with a lease that its successful probes renew.
+ * Registries that share the store and the stored registrations thus need not know each other: any registry
+ * that reaches the instance keeps it listed. A removed incarnation never returns, so an instance needs a new
+ * incarnation to be listed again. If another registry has listed a new incarnation meanwhile, that one is
+ * adopted.
  */
 export class ProbedInstanceRegistry {
   readonly #host: Host;
@@ -68,10 +69,10 @@ export class ProbedInstanceRegistry {
   readonly #enrolled = new Map<string, Enrolled>();
   /** Serialises registrations, removals and refreshes, so that none sees another half done. */
   readonly #changes = new SerialTaskQueue(limits.changesWaitingMax);
-  /** Rejected enrolments that may have been stored anyway, oldest first. The next refresh removes them. */
+  /** Rejected registrations that may have been stored anyway, oldest first. The next refresh removes them. */
   readonly #rollbacks: StoredRegistration[] = [];
   #refreshTimer: Timer | undefined;
-  /** The enrolments could not be read the last time. */
+  /** The last attempt to read the stored registrations failed. */
   #isBehind = false;
   #isClosed = false;
 
@@ -87,7 +88,7 @@ export class ProbedInstanceRegistry {
     });
   }
 
-  /** Resumes probing the stored enrolments. Each is listed once a probe succeeds. */
+  /** Resumes probing the instances of the stored registrations. Each is listed once a probe succeeds. */
   static async start(options: ProbedInstanceRegistryOptions): Promise<ProbedInstanceRegistry> {
     const classic = new ProbedInstanceRegistry(options);
     await classic.#refresh();
@@ -97,7 +98,10 @@ export class ProbedInstanceRegistry {
     return classic;
   }
 
-  /** Set during self-preservation, while most instances fail their probes together and stay listed. */
+  /**
+   * Set while most instances fail their probes at the same time and are therefore kept listed
+   * (self-preservation mode).
+   */
   get held(): ProbesHeld | undefined {
     return this.#probing.held;
   }
@@ -113,7 +117,8 @@ export class ProbedInstanceRegistry {
    * listed, the incarnation must match. Returns whether probing was stopped.
    */
   async end(service: string, id: string, incarnation: string): Promise<boolean | StorageFailure> {
-    // An unknown id may still be a classic registration that another registry stored a moment ago.
+    // An unknown id may still belong to a `POST /register` registration that another registry stored a moment
+    // ago.
     if (!this.#enrolled.has(id) && !mayBeProbedInstanceId(service, id)) return false;
     const ended = this.#changes.run(() => this.#end(service, id, incarnation));
     return (await ended) ?? { result: 'failed', noRoom: false, why: 'too many changes wait' };
@@ -215,7 +220,8 @@ export class ProbedInstanceRegistry {
   async #renew(enrolled: Enrolled): Promise<void> {
     if (enrolled.incarnation === undefined && !(await this.#chooseIncarnation(enrolled))) return;
     const outcome = await this.#put(enrolled);
-    // An unavailable store reports that itself. The next successful probe retries.
+    // Nothing is logged here, because the store reports its own outages. The next successful probe retries
+    // the renewal.
     if (outcome.result === 'unavailable' || !this.#isCurrent(enrolled)) return;
     if (outcome.result === 'listed' || adopt(enrolled, outcome)) this.#setStanding(enrolled, 'listed');
     else if (outcome.result === 'fenced' && outcome.by !== undefined) {
@@ -248,7 +254,7 @@ export class ProbedInstanceRegistry {
     return !this.#isClosed && this.#enrolled.get(enrolled.enrolment.id) === enrolled;
   }
 
-  /** Logs each change once. */
+  /** Records whether the store listed or refused the instance, and logs only when that changes. */
   #setStanding(enrolled: Enrolled, standing: 'listed' | 'refused', why?: string): void {
     if (enrolled.standing === standing) return;
     enrolled.standing = standing;
@@ -285,7 +291,8 @@ export class ProbedInstanceRegistry {
   }
 
   /**
-   * Probes exactly the enrolled instances, including those of other registries. Returns the failure, if any.
+   * Reloads the stored registrations, including those of other registries, and probes exactly those
+   * instances. Returns the storage failure, if any.
    */
   async #refresh(): Promise<StorageFailure | undefined> {
     for (const enrolment of [...this.#rollbacks]) {

@@ -8,7 +8,7 @@ import { LocalRegistrationStore } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
 
-/** An enrolment store whose removals block until the test releases them. */
+/** A registration store whose removals block until the test releases them. */
 class SlowEnrolments extends LocalRegistrationStore {
   readonly asked = Promise.withResolvers<void>();
   readonly answer = Promise.withResolvers<void>();
@@ -30,7 +30,7 @@ it('ClassicRegistry.close waits for a pending enrolment removal', async () => {
   const server = await ProbedServer.start();
   const { service, id, ...given } = parseRegistration({ host: server.host, type: 'authen' });
   expect(await classic.register({ service, id, ...given })).toEqual({ result: 'registered' });
-  // This incarnation is newer than any other, so the classic registry yields the id to it.
+  // This incarnation is newer than any other, so it takes over the id from the probed instance.
   const incarnation = 'zzzzzzzzz-00000000';
   const instance = { id, incarnation, host: '127.0.0.1', port: 9, state: 'ready', weight: 1 } as const;
   await new Promise<PutOutcome>((done) => store.put({ service, instance, leaseMs: 60_000 }, done));

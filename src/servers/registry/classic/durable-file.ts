@@ -2,7 +2,10 @@ import { dirname, join } from 'node:path';
 import type { Disk, DiskFailure, DiskFile, DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import { limits } from './limits.ts';
 
-/** A failed disk operation. It stays within this folder: the implementations convert it to an outcome. */
+/**
+ * A failed disk operation. It is never thrown out of this source folder, because the registration stores
+ * convert it to a result value.
+ */
 export class DiskError extends Error {
   readonly kind: DiskFailure['kind'];
 

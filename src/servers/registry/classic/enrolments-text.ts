@@ -11,7 +11,7 @@ import {
 import type { StoredRegistration } from './enrolments.ts';
 
 /**
- * The enrolments file is JSON with a version and a checksum, in one canonical form. A single changed byte
+ * The registrations file is JSON with a version and a checksum, in one canonical form. A single changed byte
  * invalidates it, because it lists the hosts to which passwords are sent.
  */
 const version = 1;

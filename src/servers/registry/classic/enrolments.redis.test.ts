@@ -157,7 +157,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(await other.add(testRegistration(3))).toEqual({ result: 'added' });
     expect(await idsKept(one)).toEqual([1, 3]);
     expect(lost).toEqual([1]);
-    // A removed enrolment is not restored, even by a registry that still remembers it.
+    // A removed registration is not restored, even by a registry that still remembers it.
     await tests.del(`${prefix}enrolments`);
     expect(await other.remove(testRegistration(1))).toEqual({ result: 'removed' });
     expect(await idsKept(one)).toEqual([3]);

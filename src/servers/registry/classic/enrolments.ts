@@ -18,14 +18,15 @@ export interface StoredRegistration {
  * another.
  */
 export interface RegistrationStore {
-  /** Lists all enrolments, in any order. */
+  /** Lists all registrations, in any order. */
   list(): Promise<ListRegistrationsOutcome>;
   /**
-   * Stores an enrolment, replacing one with the same id. `added` means durable. After any other result the
-   * previous one remains, unless `failed` says that it could not be restored or the outcome is unknown.
+   * Stores a registration, replacing any with the same id. `added` means that it is durable. After any other
+   * result the previous registration remains, unless `failed` says that it could not be restored or that the
+   * outcome is unknown.
    */
   add(enrolment: StoredRegistration): Promise<AddRegistrationOutcome>;
-  /** Durably removes an enrolment, unless the stored one has another incarnation. */
+  /** Durably removes a registration, unless the stored registration has a different incarnation. */
   remove(enrolment: Pick<StoredRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome>;
 }
 

@@ -7,7 +7,7 @@ export const limits = {
   portDefault: 80,
   /** A longer id is shortened with a hash, because the registry accepts at most 128 characters. */
   idCharsMax: 128,
-  /** Hosts, addresses and CIDRs of REGISTER_ALLOW. */
+  /** The maximum number of hosts, addresses and CIDRs in REGISTER_ALLOW. */
   allowedMax: 256,
 
   /** Bytes read of a probe's response. The rest is not awaited. */
@@ -15,12 +15,13 @@ export const limits = {
   /** Bytes of the headers of a probe's response. */
   probeHeadBytesMax: 16 * 1024,
 
-  /** Registrations that wait until those before them are stored. */
+  /** The maximum number of registration changes that are queued while earlier changes are being stored. */
   changesWaitingMax: 256,
-  /** Retry-After for a full queue, and for enrolments that cannot be stored. */
+  /** Retry-After for a full queue, and for registrations that cannot be stored. */
   retryAfterMs: 1_000,
   /**
-   * How often enrolments are read again: where several registries share them, each learns of the others'.
+   * How often the stored registrations are reloaded, so that registries that share them learn of each other's
+   * changes.
    */
   refreshMs: 5_000,
   /**
@@ -28,7 +29,7 @@ export const limits = {
    */
   rollbacksMax: 256,
 
-  /** Large enough for 1000 enrolments with the longest names. */
+  /** Large enough for 1000 registrations with the longest names. */
   enrolmentsFileBytesMax: 1024 * 1024,
   /** Maximum number of the data folder's ancestors that are synced when it is created. */
   foldersAboveMax: 32,

@@ -17,8 +17,9 @@ import { SerialTaskQueue } from './one-at-a-time.ts';
 export const registrationsFileName = 'classic-enrolments.json';
 
 /**
- * The enrolments of one process. Those that `open` returns are also kept in a file of its data folder, which
- * is replaced as a whole with each change: a crash leaves the old version or the new one.
+ * Stores the registrations of one process in memory. A store created by `open` also keeps them in a file in
+ * the data folder. The file is replaced as a whole with each change, so a crash leaves either the old or the
+ * new version.
  */
 export class LocalRegistrationStore implements RegistrationStore {
   readonly #file: DurableFile | undefined;
@@ -27,14 +28,14 @@ export class LocalRegistrationStore implements RegistrationStore {
   /** The file may differ from memory, because a change was written but is not known to be durable. */
   #isUnsure = false;
 
-  /** Without a file, the enrolments are lost when the process exits. */
+  /** Without a file, the registrations are lost when the process exits. */
   constructor(file?: DurableFile, enrolments: readonly StoredRegistration[] = []) {
     this.#file = file;
     this.#byId = new Map(enrolments.map((enrolment) => [enrolment.id, enrolment]));
   }
 
   /**
-   * Reads the stored enrolments. A corrupt file is renamed, and reported with its new name. Throws
+   * Reads the stored registrations. A corrupt file is renamed, and reported with its new name. Throws
    * `failed_precondition` if the file cannot be read or renamed.
    */
   static async open(

@@ -27,7 +27,7 @@ export function registerProbedInstance(
 /** The result of a lookup while the registry's store is temporarily unreadable. */
 export const unreadableStoreResult = Symbol('unknown');
 
-/** Returns the listing with this id, whichever registry created it. */
+/** Returns the registered instance with this id, whichever registry registered it. */
 export async function findRegisteredInstance(
   store: RegistryStore,
   { service, id }: StoredRegistration,
@@ -37,7 +37,7 @@ export async function findRegisteredInstance(
   return outcome.instances.find(({ instance }) => instance.id === id)?.instance;
 }
 
-/** Whether it is listed because some registry probes it. */
+/** Whether the instance is listed because some registry probes it. */
 export function isRegisteredByProbing(instance: Instance, { host, port }: StoredRegistration): boolean {
   return instance.metadata?.[probedKey] === probePath && instance.host === host && instance.port === port;
 }

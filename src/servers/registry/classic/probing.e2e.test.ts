@@ -81,7 +81,8 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
       const hanging = await stage.registered('hanging');
       const moved = await stage.registered('moved');
       const endless = await stage.registered('endless');
-      // These healthy instances keep the failures below from triggering self-preservation.
+      // These healthy instances keep the failures below in the minority. If most instances failed together,
+      // the registry would keep them listed.
       for (let count = 0; count < 4; count++) await stage.registered('others');
       const fineBefore = await stage.listed('fine');
       fine.answer = (response) => response.writeHead(204).end();

@@ -8,7 +8,7 @@ import {
 } from '../../../network/registry/index.ts';
 import { sendHealthProbe } from './probe.ts';
 
-/** The effects of the probing core that concern the listing of instances. */
+/** The effects of the probing state machine that concern the listing of instances. */
 export type HealthProbeEffect = Exclude<ProbingEffect, { readonly type: 'probe' | 'cancel' | 'wake' }>;
 
 interface Target {
@@ -16,7 +16,7 @@ interface Target {
   readonly port: number;
 }
 
-/** Drives the probing core: its requests and its single timer. */
+/** Drives the probing state machine: sends its health probes and runs its single timer. */
 export class HealthProbeDriver {
   readonly #host: Host;
   readonly #onResult: (result: HealthProbeEffect) => void;

@@ -19,15 +19,15 @@ import type {
 import { storedRegistrationSchema } from './enrolments-text.ts';
 
 /**
- * The key of a Redis hash from ids to JSON enrolments. A placeholder field with an empty name keeps Redis
- * from deleting the hash when it has no enrolments.
+ * The key of a Redis hash from ids to registrations as JSON. A placeholder field with an empty name keeps
+ * Redis from deleting the hash when it has no registrations.
  */
 const key = 'enrolments';
 
 /** Every script but `begin` returns this, and changes nothing, if the Redis hash is missing. */
 const absent = "if redis.call('EXISTS', KEYS[1]) == 0 then return 'lost' end";
 
-/** ARGV: id, the enrolment, the maximum number of enrolments. */
+/** ARGV: id, the registration, the maximum number of registrations. */
 const add = redisScript(`${absent}
 local isNew = redis.call('HEXISTS', KEYS[1], ARGV[1]) == 0
 if isNew and redis.call('HLEN', KEYS[1]) > tonumber(ARGV[3]) then return 'full' end
@@ -53,8 +53,9 @@ redis.call('HSET', KEYS[1], '', '', unpack(ARGV))
 return 'begun'`);
 
 /**
- * Stores enrolments in Redis for all registries that share a store, using the same connection as its leases.
- * If Redis loses its data, the first registry to notice restores the enrolments that it has seen.
+ * Stores registrations in Redis for all registries that share a store, using the same connection as the
+ * store's leases. If Redis loses its data, the first registry to notice restores the registrations that it
+ * has seen.
  */
 export class RedisRegistrationStore implements RegistrationStore {
   readonly #store: Pick<RedisStore, 'run'>;
@@ -62,7 +63,10 @@ export class RedisRegistrationStore implements RegistrationStore {
   /** The last known content of the Redis hash. */
   #seen: ReadonlyMap<string, StoredRegistration> = new Map();
 
-  /** `onLost` receives the number of restored enrolments, if there were any. */
+  /**
+   * `onLost` is called after Redis has lost its data, with the number of restored registrations, if there
+   * were any.
+   */
   constructor(store: Pick<RedisStore, 'run'>, onLost: (putBack: number) => void) {
     this.#store = store;
     this.#onLost = onLost;
@@ -107,7 +111,8 @@ export class RedisRegistrationStore implements RegistrationStore {
     const seen = [...this.#seen.values()];
     const fields = seen.flatMap((enrolment) => [enrolment.id, encode(enrolment)]);
     const begun = await this.#store.run(begin, key, fields);
-    // The requested change was not made, whatever the outcome of this step.
+    // The caller's change has definitely not been made, even if the failed script that restores the hash did
+    // run.
     if (begun.result === 'failed') return { ...begun, mayHaveRun: false };
     if (seen.length > 0) this.#onLost(seen.length);
     return this.#store.run(script, key, args);
@@ -119,7 +124,7 @@ function encode({ service, id, host, port, incarnation }: StoredRegistration): s
 }
 
 /**
- * Returns the enrolments, or an error message. They are validated because they list the hosts to which
+ * Returns the registrations, or an error message. They are validated because they list the hosts to which
  * passwords are sent.
  */
 function decode(response: unknown): readonly StoredRegistration[] | string {

@@ -29,7 +29,8 @@ beforeEach(async () => {
   const direct = await openTestRedisStore(prefix);
   stores = [store, direct];
   elsewhere = new RedisRegistrationStore(direct, nothingLost);
-  // A new Redis has not cached the scripts, and would reject them in the response that the test loses.
+  // Run the script once first. A new Redis has not cached it, so the response that the test drops would only
+  // be a NOSCRIPT error.
   await elsewhere.add(testRegistration(1));
   await elsewhere.remove(testRegistration(1));
   const enrolments = new RedisRegistrationStore(store, nothingLost);

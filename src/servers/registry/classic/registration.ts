@@ -4,13 +4,13 @@ import { serviceName } from '../../../network/registry/index.ts';
 import { canonicalHost, isWildcardAddress } from './addresses.ts';
 import { limits } from './limits.ts';
 
-/** The content of a classic registration request. */
+/** The content of a `POST /register` request. */
 export interface Registration {
   /** The values as they were sent, which the response repeats. */
   readonly sentHost: string;
   readonly sentType: string;
   readonly service: string;
-  /** The same for the same service, host and port. */
+  /** Derived from service, host and port, so a repeated registration gets the same id. */
   readonly id: string;
   readonly host: string;
   readonly port: number;
@@ -65,7 +65,10 @@ function idOf(service: string, address: string): string {
   return `${service}@${createHash('sha256').update(address).digest('hex').slice(0, 32)}`;
 }
 
-/** Whether this can be the id of a classic registration. Any instance may choose a similar id. */
+/**
+ * Whether the id has the form that `POST /register` assigns. That is no proof, because any instance may
+ * choose a similar id.
+ */
 export function mayBeProbedInstanceId(service: string, id: string): boolean {
   return id.startsWith(`${service}@`);
 }

@@ -50,9 +50,12 @@ export async function addProbedRegistrationRoute(
   };
 }
 
-/** What the registry's other routes need from classic registration. */
+/** What the registry's other routes need from the `POST /register` implementation. */
 export interface ProbedRegistrationHooks {
-  /** Set during self-preservation, while most instances fail their probes together and stay listed. */
+  /**
+   * Set while most instances fail their probes at the same time and are therefore kept listed
+   * (self-preservation mode).
+   */
   held(): ProbesHeld | undefined;
   /**
    * Must be called before an instance is removed, or its next probe would list it again. Ends the probing if
@@ -81,7 +84,7 @@ function addRoute(
   context: ServiceContext,
 ): void {
   const withKey = new WeakSet<FastifyRequest>();
-  // Outside lab mode, the body is not even read without the key.
+  // Unless `AUTH=lab` is set, a request without the cluster key is rejected before its body is read.
   const onRequest = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
     if (await hasKey(context, app, request, reply)) withKey.add(request);
     else if (!access.isLab) throw keyRequired(context);
@@ -116,7 +119,10 @@ function hasKey(
   });
 }
 
-/** Gives errors the classic form, `{"detail"}`, with the same message as on the other routes. */
+/**
+ * Formats errors as `{"detail"}`, which `POST /register` clients expect, with the same message as on the
+ * other routes.
+ */
 const errorsAsDetail: onSendHookHandler = (_request, reply, payload, done) => {
   if (reply.statusCode < 400 || typeof payload !== 'string') {
     done(null, payload);

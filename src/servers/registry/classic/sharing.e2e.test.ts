@@ -10,7 +10,7 @@ import { createFixtureTestWrapper } from './testing/on-stage.ts';
 
 const patience = { timeout: 20_000, interval: 20 };
 
-/** Two registries that share one store and one set of enrolments. */
+/** Two registries that share one store and one set of stored registrations. */
 class Stage {
   readonly changes: string[] = [];
   readonly store = new EmbeddedStore({
@@ -80,7 +80,7 @@ describe('two registries with shared storage', { timeout: 60_000, concurrent: tr
       await vi.waitFor(() => expect(stage.server.requests.length).toBeGreaterThan(1), patience);
       await stage.first.close();
       const asked = stage.server.requests.length;
-      // The second registry reloads the enrolments periodically.
+      // The second registry reloads the stored registrations periodically.
       await vi.waitFor(() => expect(stage.server.requests.length).toBeGreaterThan(asked + 1), patience);
       expect(await stage.incarnationListed()).toBe(incarnation);
       expect(stage.changes).toEqual(['put']);

@@ -33,7 +33,7 @@ export class RegistryClientUnderTest {
     this.#unwatch = this.client.discovery.watch(watch, (view) => this.views.push(view));
   }
 
-  /** The ids shown, or the status. */
+  /** The instance ids in the client's current view, or else the view's status. */
   get shown(): string {
     return describeView(this.views.at(-1));
   }

@@ -35,7 +35,8 @@ export async function runRegistryKillTest({
     await exact();
     const some = Math.ceil(instances / 40);
     for (let kill = 0; kill < kills; kill++) {
-      // Some instances go through a whole incarnation, and others are about to leave.
+      // Some instances go through a whole lifecycle, from registration to deregistration, and others are
+      // about to deregister.
       for (let step = 0; step < 4; step++) {
         population.advance(0, some);
         if (step === 0) population.advance(some, 2 * some);

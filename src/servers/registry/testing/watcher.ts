@@ -23,7 +23,7 @@ export class DiscoveryViewChecker {
     this.client.discovery.watch(churnTestServiceName, (view) => this.#see(view));
   }
 
-  /** Whether it shows every instance as it is, and no other. */
+  /** Whether the watcher's view shows every registered instance in its real state, and no other instance. */
   get isRight(): boolean {
     const there = this.#real.filter((step) => stateAtLifecycleStep(step) !== 'gone').length;
     return (

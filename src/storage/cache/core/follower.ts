@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 export type Changed = readonly string[] | 'all';
 
 export type InvalidationFollowerEvent =
-  /** The link to this incarnation of the source is up. */
+  /** The connection to this incarnation of the invalidation source is up. */
   | { readonly type: 'up'; readonly session: string }
   /**
    * A lease that was requested at `askedMs` on the local clock. Changes up to `number` were published before

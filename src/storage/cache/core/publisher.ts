@@ -13,7 +13,10 @@ export type InvalidationPublisherEvent =
   /** The subscriber has dropped all entries, and caches nothing from now on. */
   | { readonly type: 'left'; readonly from: string; readonly nowMs: number }
   | { readonly type: 'down'; readonly from: string }
-  /** Without keys nothing is sent, and the publication only waits for earlier ones. */
+  /**
+   * Publishes an invalidation. If it has no keys, nothing is sent, and it only waits for earlier
+   * invalidations to complete.
+   */
   | {
       readonly type: 'published';
       readonly keys: readonly string[];
@@ -64,7 +67,7 @@ export class InvalidationPublisher
   implements Core<InvalidationPublisherEvent, InvalidationPublisherEffect>
 {
   readonly #subscribers = new Map<string, Subscriber>();
-  /** The pending publications, in number order. */
+  /** The published invalidations that are not complete yet, in sequence order. */
   readonly #waiting = new Set<Publication>();
   readonly #formerUntilMs: number;
   #number = 0;
@@ -73,12 +76,12 @@ export class InvalidationPublisher
     this.#formerUntilMs = nowMs + limits.leaseMs;
   }
 
-  /** Whether no publication is pending. */
+  /** Whether all published invalidations are complete. */
   get isIdle(): boolean {
     return this.#waiting.size === 0;
   }
 
-  /** The time at which the first waiting publication completes even without confirmations. */
+  /** The time at which the oldest pending invalidation completes even without acknowledgements. */
   get dueMs(): number {
     const [first] = this.#waiting;
     if (first === undefined) return Number.POSITIVE_INFINITY;

@@ -16,7 +16,10 @@ export interface DistributedCacheOptions<Value> {
   readonly redis?: string | readonly string[] | undefined;
   /** The shards to use without Redis, by names that all instances agree on. By default, local memory. */
   readonly shards?: ReadonlyMap<string, Shard> | undefined;
-  /** Checks every hit. False, or an error, makes it a miss. Without it a value can be `ttlMs` out of date. */
+  /**
+   * Validates every cache hit. If it returns false or throws, the hit counts as a miss. Without this option,
+   * a value can be up to `ttlMs` out of date.
+   */
   readonly isCurrent?: ((value: Value, key: string) => boolean | Promise<boolean>) | undefined;
   readonly observe?: Observe<DistributedCacheEvent> | undefined;
 }

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import type { Shard } from './shard.ts';
 import { UnresponsiveNodeGuard } from './stall-guard.ts';
 
-/** A get or a set, as JSON. The response to a get is the text, which is empty for a miss. */
+/** A get or set request, as JSON. The response to a get is the cached text, which is empty for a miss. */
 type Request = readonly [key: string] | readonly [key: string, text: string, ttlMs: number];
 
 /** The shard of another instance, reached over a link. That instance passes requests to `serveShard`. */

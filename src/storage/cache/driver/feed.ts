@@ -70,7 +70,10 @@ export class InvalidationFeed {
     this.#link = this.#links.connect(source);
   }
 
-  /** Whether the cache is in use, which is while the source reports every change to it. */
+  /**
+   * Whether the cache is in use rather than bypassed. That is the case while its lease guarantees that the
+   * source reports every change.
+   */
   get isLive(): boolean {
     return this.#lapse !== undefined && this.#follower.isLive(this.#clock.nowMs());
   }

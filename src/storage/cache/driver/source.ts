@@ -79,7 +79,10 @@ export class InvalidationSource {
     this.#arm();
   }
 
-  /** Waits up to `leaseMs` for pending publications, then closes the links. */
+  /**
+   * Waits up to `leaseMs` for pending invalidations to complete, then closes the connections to the
+   * subscribers.
+   */
   close(done: () => void): void {
     this.#onClosed = done;
     this.#closeIdle();
@@ -107,7 +110,8 @@ export class InvalidationSource {
 
   #run(effect: InvalidationPublisherEffect): void {
     switch (effect.type) {
-      // A message that the link refuses is lost, and the subscriber notices the gap in the numbers.
+      // If the link cannot queue a message, the message is dropped, and the subscriber notices the gap in the
+      // sequence numbers.
       case 'grant': {
         const { askedMs, number } = effect;
         const grant = encodeLeaseGrant({ askedMs, leaseMs: limits.leaseMs, number });
@@ -131,7 +135,7 @@ export class InvalidationSource {
     }
   }
 
-  /** One timer suffices, because a later publication is never due earlier. */
+  /** One timer suffices, because a later invalidation is never due before an earlier one. */
   #arm(): void {
     if (this.#timer !== undefined || this.#publisher.isIdle) return;
     this.#timer = this.#clock.setTimer(this.#publisher.dueMs - this.#clock.nowMs(), () => {

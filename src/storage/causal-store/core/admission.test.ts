@@ -156,7 +156,10 @@ function joinedBy(network: ManualReplicaNetwork, stranger: string): boolean {
 describe('a join request from an unknown node', () => {
   const stranger = 'c:1';
 
-  /** Sends the request to a replica with this many members. Returns the outcome and the reported refusals. */
+  /**
+   * Sends a join request from an unknown node to a replica with this many members. Returns the outcome and
+   * the reported refusals.
+   */
   function asked(members: number) {
     const network = new ManualReplicaNetwork([here]);
     const { ledger } = network.replica(here);

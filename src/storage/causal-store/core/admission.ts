@@ -62,8 +62,8 @@ export class ReplicaRejoiner {
   onVerdict(peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number): void {
     const { ledger, exchange } = this.#options;
     const { judgement } = verdict;
-    // The peer judged by an outdated greeting: this replica does have the record that the peer believes it
-    // lacks.
+    // The peer based its decision on an outdated handshake message: this replica does have the record that
+    // the peer believes it lacks.
     const isOutOfDate = judgement === 'restored' && !hasLostReportedRecords(ledger.state, verdict);
     if (isOutOfDate && !peer.isGreetedAgain) {
       peer.isGreetedAgain = true;
@@ -110,10 +110,10 @@ export class ReplicaRejoiner {
   }
 
   /**
-   * Handles a peer's join request. A replica cannot admit the peer if the others say that it is not a member
-   * itself, if it is about to catch up by snapshot, or if it cannot send its whole state now; the peer then
-   * retries. If this replica joined while the peer was away, it readmits that peer, which does not know it
-   * yet.
+   * Handles a peer's join request. A replica cannot admit the peer if the other replicas say that it is not a
+   * member itself, if it is about to catch up by snapshot, or if it cannot send its whole state now; the peer
+   * then retries. If this replica joined while the peer was offline, it readmits that peer, which does not
+   * know this replica yet.
    */
   onJoin(peer: PeerState, { node, epoch }: JoinRequest): void {
     const { ledger, exchange, letIn } = this.#options;
@@ -149,8 +149,8 @@ export class ReplicaRejoiner {
   }
 
   /**
-   * Handles a broken link. Requests that were sent on it are void, and a joining replica has not pulled any
-   * new records.
+   * Handles a broken link to a peer. Requests that were sent on it are void, and a joining replica has not
+   * pulled any new records.
    */
   onCut(address: string | undefined): void {
     const incoming = this.#incoming;
@@ -199,7 +199,7 @@ export class ReplicaRejoiner {
     if (peer !== undefined) peer.hasDropped = true;
   }
 
-  /** Handles the publication of a received snapshot as the new state. */
+  /** Called once a received snapshot has been installed as the new state. */
   published(keys: number, hasRejoined: boolean): void {
     if (this.#incoming !== undefined)
       this.#report({ type: 'snapshot-taken', from: this.#incoming.from, keys });
@@ -233,8 +233,9 @@ export class ReplicaRejoiner {
   }
 
   /**
-   * The old address at which the others still expect this disk, because news of its move never reached them.
-   * Undefined if a replica responds there: this disk is then a copy of that replica's.
+   * Returns this replica's former address, if the other replicas still expect its disk there because they
+   * never learnt of the move. Undefined if a replica responds at that address: this disk is then a copy of
+   * that replica's disk.
    */
   #formerAddress(): string | undefined {
     const { ledger, exchange } = this.#options;

@@ -14,7 +14,7 @@ import type { StoreRecord } from './record.ts';
 
 const everyMs = limits.claimEveryMs;
 
-/** A replica whose opening record is a1, with its claim schedule. */
+/** A replica whose first record is a1, with its schedule of progress reports. */
 class Claiming {
   readonly ledger = new JournaledState({ group: 0, append: () => {} });
   readonly schedule = new ProgressReportSchedule(this.ledger);
@@ -35,7 +35,7 @@ class Claiming {
     this.schedule.applied(record);
   }
 
-  /** Advances one period and returns the claim made, if any. */
+  /** Advances one period and returns the progress report that is due, if any. */
   next(): ReturnType<ProgressReportSchedule['due']> {
     this.#nowMs += everyMs;
     const due = this.schedule.due(this.#nowMs);

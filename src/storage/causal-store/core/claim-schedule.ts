@@ -3,23 +3,26 @@ import type { JournaledState } from './ledger.ts';
 import type { CausalRecordId, StoreRecord } from './record.ts';
 import { advanceVersionVector, type VersionVector, versionVectorEntryOf } from './vector.ts';
 
-/** A claim (a record that announces what this replica has applied) that should be written now. */
+/** A progress report (a record that announces what this replica has applied) that should be written now. */
 export interface DueProgressReport {
   readonly dependencies: readonly CausalRecordId[];
   readonly isEcho: boolean;
 }
 
 /**
- * Schedules this replica's claims, which are records that announce what it has applied. A claim is written
- * some time after any other kind of record, so that tokens shrink, logs are truncated and tombstones are
- * collected. Records become stable only after a second round, in which every member announces that it has
- * applied the first round's claims. No third round follows, so claims stop some time after the last write.
+ * Schedules this replica's progress reports, which are records that announce what it has applied. A report is
+ * written some time after any other kind of record, so that causal tokens shrink, logs are truncated and
+ * tombstones are collected. Records become stable only after a second round, in which every member announces
+ * that it has applied the first round's reports. No third round follows, so reports stop some time after the
+ * last write.
  */
 export class ProgressReportSchedule {
   readonly #ledger: JournaledState;
-  /** The version vector that this incarnation last announced in a claim. */
+  /** The version vector that this incarnation last announced in a progress report. */
   #claimed = new Map<string, number>();
-  /** The kind of records applied since this replica last announced its version vector in a claim record. */
+  /**
+   * The kind of records applied since this replica last announced its version vector in a progress report.
+   */
   #since: 'nothing' | 'claims' | 'records' = 'nothing';
   #lastMs = 0;
 
@@ -28,8 +31,8 @@ export class ProgressReportSchedule {
   }
 
   /**
-   * Notes the first record of a new incarnation. Like a claim record, it announces everything that has been
-   * applied so far.
+   * Notes the first record of a new incarnation. Like a progress report, it announces everything that has
+   * been applied so far.
    */
   opened(applied: VersionVector, nowMs: number): void {
     this.#claimed = new Map(applied);
@@ -43,8 +46,8 @@ export class ProgressReportSchedule {
   }
 
   /**
-   * Notes that a snapshot was applied. One without keys probably holds only claims (progress reports). Those
-   * do not trigger another claim, which could cause another snapshot when logs are short.
+   * Notes that a snapshot was applied. A snapshot without keys probably holds only progress reports. It does
+   * not trigger another report, which could cause another snapshot when logs are short.
    */
   leapt(keys: number): void {
     if (keys > 0) this.#since = 'records';
@@ -52,8 +55,8 @@ export class ProgressReportSchedule {
   }
 
   /**
-   * Forces a claim (a progress report) to which every other replica responds with its own. This restarts
-   * garbage collection when no replica has another reason to report.
+   * Forces a progress report to which every other replica responds with its own report. This restarts garbage
+   * collection when no replica has another reason to report.
    */
   nudge(): void {
     this.#since = 'records';
@@ -63,18 +66,12 @@ export class ProgressReportSchedule {
     return this.#lastMs + limits.claimEveryMs;
   }
 
-  /**
-   * Postpones the next claim record (the announcement of what this replica has applied), because nothing can
-   * be written now.
-   */
+  /** Postpones the next progress report, because nothing can be written now. */
   postpone(nowMs: number): void {
     if (nowMs >= this.dueMs) this.#lastMs = nowMs;
   }
 
-  /**
-   * Returns the claim record (the announcement of what this replica has applied) to write now, or undefined
-   * if there is none or it is too early.
-   */
+  /** Returns the progress report to write now, or undefined if none is needed or it is too early. */
   due(nowMs: number): DueProgressReport | undefined {
     if (nowMs < this.dueMs) return undefined;
     this.#lastMs = nowMs;

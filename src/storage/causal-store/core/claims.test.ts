@@ -5,7 +5,10 @@ import { ReplicaProgressTracker } from './claims.ts';
 
 const members = [testId('a'), testId('b'), testId('c')];
 
-/** `b2: a5` is the claim of b, its record 2, that covers a up to 5. */
+/**
+ * Builds a tracker from progress reports. `b2: a5` means that record 2 of replica b reports that b has
+ * applied a's records up to 5.
+ */
 function claims(...lines: readonly string[]): ReplicaProgressTracker {
   const made = new ReplicaProgressTracker();
   for (const line of lines) add(made, line);
@@ -54,7 +57,8 @@ describe('the stable vector', () => {
     some.settle(members);
     expect(some.stable.get(testId('b'))).toBeUndefined();
     add(some, 'a3: b6 c2');
-    // Now a has the claims b6 and c2. b and c still need them, and a3 too.
+    // Now replica a has the progress reports b6 and c2. Replicas b and c still need those records, and a3
+    // too.
     some.settle(members);
     expect(some.stable.get(testId('b'))).toBeUndefined();
     add(some, 'b7: a3 c2');

@@ -4,13 +4,15 @@ import type { CausalRecordId } from './record.ts';
 import { advanceVersionVector, type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 /**
- * One progress report (claim): how many of an origin's records an incarnation had applied. Later steps cover
- * more records.
+ * One entry in the history of progress reports: how many of an origin's records an incarnation had applied.
+ * Later entries cover more records.
  */
 interface Step {
-  /** The sequence number of the claim record, in which a replica announces what it has applied. */
+  /**
+   * The sequence number of the progress report, the record in which a replica announces what it has applied.
+   */
   readonly at: number;
-  /** The highest sequence number of the other origin that the announcing replica had applied. */
+  /** The highest sequence number of the tracked origin's records that the reporting replica had applied. */
   readonly covers: number;
 }
 
@@ -26,7 +28,7 @@ interface Step {
  */
 export class ReplicaProgressTracker {
   readonly #steps = new Map<string, Map<string, Step[]>>();
-  /** The latest claim of each incarnation. */
+  /** The sequence number of each incarnation's latest progress report. */
   readonly #latest = new Map<string, number>();
   readonly #stable = new Map<string, number>();
 
@@ -35,7 +37,7 @@ export class ReplicaProgressTracker {
     return this.#stable;
   }
 
-  /** Adds a claim record, in which its origin reports that it has applied the records up to `covers`. */
+  /** Adds a progress report, in which its origin announces that it has applied the records up to `covers`. */
   add({ origin, sequence }: CausalRecordId, covers: readonly CausalRecordId[]): void {
     advanceVersionVector(this.#latest, origin, sequence);
     let steps = this.#steps.get(origin);
@@ -48,7 +50,8 @@ export class ReplicaProgressTracker {
       const last = list.at(-1);
       if (last !== undefined && (last.covers >= dot.sequence || last.at >= sequence)) continue;
       list.push({ at: sequence, covers: dot.sequence });
-      // Drops the second-oldest claim. The oldest is kept, so that very old tokens can still be compacted.
+      // Drops the second-oldest progress report. The oldest is kept, so that very old causal tokens can still
+      // be compacted.
       if (list.length > limits.claimStepsMax) list.splice(1, 1);
       steps.set(dot.origin, list);
     }
@@ -82,8 +85,8 @@ export class ReplicaProgressTracker {
   }
 
   /**
-   * Drops the claim history of incarnations that have ended, and keeps only the sequence of their latest
-   * claim.
+   * Drops the progress report history of incarnations that have ended, and keeps only the sequence number of
+   * their latest report.
    */
   forget(isOver: (claimer: string) => boolean): void {
     for (const claimer of this.#steps.keys()) if (isOver(claimer)) this.#steps.delete(claimer);
@@ -129,7 +132,7 @@ export class ReplicaProgressTracker {
     return new Set([claimer, ...(this.#steps.get(claimer)?.keys() ?? [])]);
   }
 
-  /** Yields all claims for serialization. `restore` reads them back. */
+  /** Yields all progress reports for serialization. `restore` reads them back. */
   *entries(): Generator<{
     readonly claimer: string;
     readonly origin: string;

@@ -32,7 +32,7 @@ interface ViewChanging {
 export class ClientRequestTracker {
   readonly #options: ClientRequestTrackerOptions;
   readonly #waits: CausalDependencyWaitQueue;
-  /** Writes that wait only for a received snapshot to become durable and be published. */
+  /** Writes that wait only for a received snapshot to become durable and be installed. */
   readonly #awaitingSnapshot = new CausalDependencyWaitQueue(limits.durableWaitMs);
   /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
@@ -50,7 +50,9 @@ export class ClientRequestTracker {
     return Math.min(this.#waits.dueMs, this.#awaitingSnapshot.dueMs, this.#confirmations.dueMs, durableMs);
   }
 
-  /** The number of requests that wait for their token's dependencies or for a snapshot's publication. */
+  /**
+   * The number of requests that wait for their causal token's dependencies or for a snapshot to be installed.
+   */
   get waiting(): number {
     return this.#waits.size + this.#awaitingSnapshot.size;
   }

@@ -7,8 +7,8 @@ export type CausalStoreRequest = {
   readonly id: unknown;
   readonly key: string;
   /**
-   * The records that the client has seen. `unknown` marks a token from elsewhere, whose dependencies can
-   * never be satisfied.
+   * The records that the client has seen. `unknown` marks a causal token that is invalid or from another
+   * store or shard group, so its dependencies can never be satisfied.
    */
   readonly token: readonly CausalRecordId[] | 'unknown';
 } & ({ readonly kind: 'get' | 'delete' } | { readonly kind: 'put'; readonly value: string }) & {
@@ -147,7 +147,7 @@ export type Report =
   | { readonly type: 'snapshot-taken'; readonly from: string; readonly keys: number }
   | { readonly type: 'quarantined'; readonly writes: number }
   | { readonly type: 'collected'; readonly tombstones: number }
-  /** Tombstones cannot be collected while a member is absent. */
+  /** Tombstones cannot be garbage-collected while a member is unreachable. */
   | { readonly type: 'collection-held'; readonly by: string; readonly tombstones: number }
   | { readonly type: 'stamp-refused'; readonly peer: string; readonly stamp: number }
   | { readonly type: 'peer-garbage'; readonly peer: string; readonly what: string };

@@ -117,7 +117,10 @@ export class PeerReplication {
     }
   }
 
-  /** Repeats the handshake with every peer, because this replica continues under a new identity. */
+  /**
+   * Repeats the handshake with every peer, because this replica has rejoined with a new node id and
+   * incarnation.
+   */
   greetAll(): void {
     this.#aheadTo = 0;
     for (const peer of this.#peers.values()) {
@@ -283,8 +286,8 @@ export class PeerReplication {
       peer.isHealing = false;
       peer.acked = 0;
     }
-    // Records are pulled at once from a peer that has just started, but after a partition only when the pull
-    // is due.
+    // Pull at once from a peer that has just started. After a network partition, wait for the scheduled pull
+    // instead.
     if (!peer.isHealing) peer.pullDueMs = nowMs;
   }
 

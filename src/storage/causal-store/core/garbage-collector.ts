@@ -12,7 +12,7 @@ export class GarbageCollector {
   readonly #options: GarbageCollectorOptions;
   #warnAtMs = 0;
   /**
-   * When to force a claim record, which announces what this replica has applied so that tombstones can be
+   * When to force a progress report, which announces what this replica has applied so that tombstones can be
    * collected. Undefined while there are no tombstones to collect.
    */
   #nudgeAtMs: number | undefined;
@@ -22,7 +22,10 @@ export class GarbageCollector {
     this.#options = options;
   }
 
-  /** Collects the data that was kept only for lagging members, since the stable vector may have advanced. */
+  /**
+   * Collects the data that was kept only for lagging members, since more records may now be known to be
+   * applied by all members.
+   */
   settle(): void {
     const { ledger, emit } = this.#options;
     const { state, intake } = ledger;
@@ -36,9 +39,9 @@ export class GarbageCollector {
   }
 
   /**
-   * Whether garbage collection needs a forced claim (a record that announces what this replica has applied):
-   * tombstones remain, all members are present, and nothing has advanced for a long time. That happens after
-   * a snapshot that held only claims, because no replica acknowledges such a snapshot.
+   * Whether garbage collection needs a forced progress report: tombstones remain, all members are reachable,
+   * and nothing has advanced for a long time. That happens after a snapshot that held only progress reports,
+   * because no replica acknowledges such a snapshot.
    */
   isStuck(nowMs: number, view: () => readonly string[]): boolean {
     const { table } = this.#options.ledger.state;
@@ -51,7 +54,9 @@ export class GarbageCollector {
     return true;
   }
 
-  /** Warns periodically that tombstones are retained for a member that is not in the view. */
+  /**
+   * Warns periodically that tombstones are retained for a member that this replica does not consider alive.
+   */
   warnOfHeld(nowMs: number, view: () => readonly string[]): void {
     if (nowMs < this.#warnAtMs) return;
     this.#warnAtMs = nowMs + limits.warnEveryMs;
@@ -63,7 +68,7 @@ export class GarbageCollector {
     }
   }
 
-  /** Members that are not in the view. */
+  /** Returns the members that are not in `view`, the list of members considered alive. */
   #away(view: readonly string[]): string[] {
     const members = this.#options.ledger.state.members.present();
     return members.map(({ address }) => address).filter((address) => !view.includes(address));

@@ -16,7 +16,7 @@ export interface HandshakeOptions {
   readonly isUp: (address: string) => boolean;
 }
 
-/** Exchanges greetings with peers, and tells each whether this replica accepts its records. */
+/** Exchanges handshake messages with peers, and tells each peer whether this replica accepts its records. */
 export class PeerHandshake {
   readonly #ledger: JournaledState;
   readonly #emit: (effect: ReplicaEffect) => void;
@@ -35,7 +35,9 @@ export class PeerHandshake {
     this.#send(peer, messageKinds.greet, encodeHandshakeMessage(greeting));
   }
 
-  /** Handles a greeting. Returns true if it is the first from this incarnation. */
+  /**
+   * Handles a peer's handshake message. Returns true if it is the first from this incarnation of the peer.
+   */
   onGreeting(peer: PeerState, greeting: PeerHandshakeMessage | undefined): boolean {
     if (greeting === undefined || greeting.address !== peer.address) {
       peer.greeting = undefined;

@@ -22,10 +22,7 @@ export interface SnapshotTrailer {
   readonly members: readonly ReplicaMember[];
   /** The highest hybrid logical timestamp in the snapshot. */
   readonly highestStamp: number;
-  /**
-   * Merges the snapshot's members, nodes and claims (each replica's reports of what it has applied) into a
-   * state.
-   */
+  /** Merges the snapshot's members, nodes and progress reports into a state. */
   mergeInto(state: State): void;
 }
 

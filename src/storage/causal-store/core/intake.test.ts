@@ -85,7 +85,7 @@ describe('a record from a peer', () => {
     expect(taking.write('b1', 'a7')).toBe('held');
     taking.take(toEncodedRecord(incarnationStartRecord('c1', { abandons: [testId('a')], handsIn: 1 })));
     taking.durable(1);
-    // Not all of the resubmitted writes that replace it have arrived yet.
+    // The dependency a7 was replaced by resubmitted writes, and not all of them have arrived yet.
     expect(taking.write('d1', 'a7')).toBe('held');
     expect(taking.write('c2')).toBe('accepted');
     expect(taking.accepted).toEqual(['c1', 'c2', 'b1', 'd1']);

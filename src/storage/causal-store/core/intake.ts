@@ -139,7 +139,10 @@ export class CausalDeliveryQueue {
     return 'held';
   }
 
-  /** Accepts the held records whose dependencies have arrived. Each may unblock others, in any stream. */
+  /**
+   * Accepts the buffered records whose dependencies have arrived. Each may unblock further records from any
+   * origin.
+   */
   #release(accepted: (encoded: EncodedRecord) => void): void {
     for (let hasAccepted = this.#heldRecords > 0; hasAccepted; ) {
       hasAccepted = false;

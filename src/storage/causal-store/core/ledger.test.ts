@@ -32,7 +32,7 @@ function described(state: State): unknown {
   };
 }
 
-/** A ledger, its journal, and its state after each entry became durable. */
+/** A `JournaledState`, its journal, and its state after each entry became durable. */
 class Lived {
   readonly journal: Uint8Array[] = [];
   readonly states: unknown[] = [];

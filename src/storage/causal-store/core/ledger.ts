@@ -157,8 +157,8 @@ export class JournaledState {
   }
 
   /**
-   * Stages a chunk and returns true if it was the last. Throws `MalformedBytes` for invalid data, including a
-   * stamp above `stampMax`.
+   * Stages a snapshot chunk and returns true if it was the last. Throws `MalformedBytes` for invalid data,
+   * including a timestamp above `stampMax`.
    */
   stage(chunk: Uint8Array, stampMax: number): boolean {
     stageSnapshotChunk(this.#staged, chunk, { group: this.group, stampMax });
@@ -204,7 +204,7 @@ export class JournaledState {
     return { kind: 'record', record, applied: this.#state.apply(record) };
   }
 
-  /** Replays a journal record or note at startup. Throws `MalformedBytes`. */
+  /** Replays a journal entry (a record or a metadata entry) at startup. Throws `MalformedBytes`. */
   replay(bytes: Uint8Array): void {
     if (!isJournalMetadataEntry(bytes)) {
       this.#replayRecord(decodeRecord(bytes).record);
@@ -323,10 +323,13 @@ export class JournaledState {
   }
 }
 
-/** Stamps per millisecond. At this rate, 2^53 stamps last until the year 2248. */
+/** Hybrid logical clock ticks per millisecond. At this rate, 2^53 ticks last until the year 2248. */
 export const timestampTicksPerMs = 1024;
 
-/** The highest plausible stamp. An unset local clock does not make all other stamps implausible. */
+/**
+ * Returns the highest plausible timestamp. The wall-clock time has a lower bound, so that an unset local
+ * clock does not make all peers' timestamps implausible.
+ */
 export function highestPlausibleTimestamp(wallMs: number): number {
   return (Math.max(wallMs, limits.wallMsMin) + limits.stampAheadMsMax) * timestampTicksPerMs;
 }

@@ -105,7 +105,7 @@ export class ReplicationLog {
 export class IndexedQueue<T> {
   #items: (T | undefined)[] = [];
   #head = 0;
-  /** The number of the first item of the array. */
+  /** The queue index of the array's first item. */
   #offset = 0;
 
   get start(): number {

@@ -38,8 +38,9 @@ const unheardOf: MembershipRegister = {
 
 export interface AddressToNodeBinding {
   /**
-   * For a member, undefined means that a replica at the address must join first, unless it was in the initial
-   * list. For a non-member, it is the removed incarnation, or the node if it was admitted concurrently.
+   * For a member, the node bound to its address; undefined means that a replica there must join first, unless
+   * the address was in the initial member list. For a removed member, the incarnation that was removed, or
+   * its node id if it was admitted concurrently with the removal.
    */
   readonly node: string | undefined;
   readonly by: MembershipWriteVersion;
@@ -91,7 +92,7 @@ export class ReplicatedMembership {
     return this.present().length < limits.membersMax;
   }
 
-  /** Adds the initial member list. Each address is bound to the first node that opens there. */
+  /** Adds the initial member list. Each address is bound to the first node that starts there. */
   found(addresses: readonly string[]): void {
     addresses.forEach((address, index) => {
       this.#set(registers(address, true, undefined, 'list', { stamp: 0, origin: '', sequence: index + 1 }));

@@ -16,7 +16,7 @@ it('treats the incarnation with the highest start count as current, in any arriv
   nodes.open(incarnationStartRecord('b1', { node, start: 2, stamp: 5 }));
   nodes.open(incarnationStartRecord('a1', { node, start: 1, stamp: 9 }));
   expect(nodes.current(node)).toBe(testId('b'));
-  // A copy of the disk reached the same start count, so the later opening wins.
+  // A copy of the disk reached the same start count, so the start record with the later timestamp wins.
   nodes.open(incarnationStartRecord('c1', { node, start: 2, stamp: 6 }));
   expect(nodes.current(node)).toBe(testId('c'));
   nodes.open(incarnationStartRecord('d1', { node, start: 2, stamp: 6 }));
@@ -30,7 +30,7 @@ it('resolves a dot of an abandoned incarnation to its substitute, transitively',
   const all = parseVersionVector('a7 b1 c1 e9 f9');
   nodes.open(incarnationStartRecord('b1', { abandons: [testId('a')] }));
   expect(nodes.standInFor(all, parseRecordId('a7'))).toEqual(parseRecordId('b1'));
-  // The resubmitted writes replace the dot only once the last of them is applied.
+  // The resubmitted writes substitute for the original record id only once the last of them is applied.
   nodes.open(incarnationStartRecord('f1', { abandons: [testId('e')], handsIn: 3 }));
   expect(nodes.standInFor(all, parseRecordId('e9'))).toEqual(parseRecordId('f4'));
   expect(nodes.standInFor(parseVersionVector('e9 f3'), parseRecordId('e9'))).toEqual(parseRecordId('e9'));
@@ -60,7 +60,8 @@ it('replaces a missing dependency with another record only if that one covers it
   expect(nodes.covers(parseVersionVector('a6'), parseRecordId('a6'))).toBe(true);
   expect(nodes.standInFor(parseVersionVector('a5 b3'), parseRecordId('a5'))).toEqual(parseRecordId('a5'));
   expect(nodes.standInFor(parseVersionVector('a4 b3'), parseRecordId('a5'))).toEqual(parseRecordId('b3'));
-  // Of two vouchers, the one that vouches for more wins, regardless of arrival order.
+  // If two start records substitute for the same origin's records, the one that covers more records wins,
+  // regardless of arrival order.
   nodes.open(incarnationStartRecord('c1', { vouches: parseRecordIds('a7') }));
   nodes.open(incarnationStartRecord('d1', { vouches: parseRecordIds('a6') }));
   expect(nodes.standInFor(parseVersionVector('b3 c1 d1'), parseRecordId('a5'))).toEqual(

@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from '../../../foundation/std/
 
 /**
  * Journal entries other than records: this replica's identity, its initial member list, and snapshots being
- * received. Their first bytes are above those of all kinds of record.
+ * received. Their type tags, in the first byte, are higher than those of all record kinds.
  */
 export type JournalMetadataEntry =
   | ({ readonly note: 'identity' } & ReplicaIdentity)

@@ -19,7 +19,9 @@ function upTo(aheadTo: number): { aheadTo: number; bytesMax: number } {
   return { aheadTo, bytesMax: limits.batchBytesMax };
 }
 
-/** Returns an intake that has accepted these records, of which the first `durable` are durable. */
+/**
+ * Returns a `CausalDeliveryQueue` that has accepted these records, of which the first `durable` are durable.
+ */
 function intakeOf(words: readonly string[], durable: number, value = '1'): CausalDeliveryQueue {
   const intake = new CausalDeliveryQueue(new State());
   for (const word of words) intake.accept(toEncodedRecord(testWriteRecord(word, { value })));

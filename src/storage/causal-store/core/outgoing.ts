@@ -11,14 +11,18 @@ export interface OutgoingRecordTransfer {
   readonly sent: Map<string, number>;
   /** The next position of the log to look at. */
   cursor: number;
-  /** All records before this position are sent, and after it only this replica's own. */
+  /**
+   * Before this log position, the records of all origins are sent. After it, only this replica's own records
+   * are sent.
+   */
   readonly catchUpEnd: number;
 }
 
 /**
- * Builds the next message of records: those that are durable here, and local writes up to `aheadTo`, which
- * also wait for other disks. They are in log order, so a peer gets dependencies first. A claim tells peers
- * that records are durable, so neither it nor any later record is sent before it is durable itself.
+ * Builds the next batch of records for a peer: records that are durable here, and local writes up to
+ * `aheadTo`, whose clients wait for replication. They are in log order, so a peer gets dependencies first. A
+ * progress report tells peers that records are durable, so neither it nor any later record is sent before the
+ * report is durable itself.
  */
 export function nextReplicationBatch(
   intake: CausalDeliveryQueue,

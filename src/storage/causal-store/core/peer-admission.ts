@@ -12,9 +12,9 @@ import type { State } from './state.ts';
 import { includesRecord, versionVectorEntryOf } from './vector.ts';
 
 /**
- * Decides whether to accept records from a replica that has sent its greeting. It must be a member, and still
- * have every record that it ever reported as applied, because tombstones may have been collected on the basis
- * of those reports.
+ * Decides whether to accept records from a replica that has sent its handshake message. It must be a member,
+ * and still have every record that it ever reported as applied, because tombstones may have been collected on
+ * the basis of those reports.
  */
 export function decidePeerAdmission(
   { state, group }: { readonly state: State; readonly group: number },
@@ -61,7 +61,10 @@ function hasMoved(
   return from !== undefined && !isThere(from.address);
 }
 
-/** Returns a record that the peer once reported as applied, but that its greeting shows it no longer has. */
+/**
+ * Returns a record that the peer once reported as applied, but that is missing from the version vector in its
+ * handshake message.
+ */
 export function findRecordLostByPeer(
   state: State,
   greeting: PeerHandshakeMessage,
@@ -90,16 +93,16 @@ export function buildHandshakeVerdict(
 
 /**
  * Whether this replica really lacks the records that a peer says it has lost. The peer may have compared this
- * replica's newer claim with its older greeting. By causality, a replica that has a claim record also has
- * every record that the claim reports.
+ * replica's newer progress report with its older handshake message. By causality, a replica that has a
+ * progress report also has every record that the report covers.
  */
 export function hasLostReportedRecords(state: State, { forgotten }: HandshakeVerdictMessage): boolean {
   return forgotten === undefined || !includesRecord(state.applied, forgotten);
 }
 
 /**
- * Whether one side knows the other as a member but is itself unknown to it. If no other replica is present,
- * the unaware side was away while the other was admitted, and can learn of it only by joining.
+ * Whether only one of the two replicas knows the other as a member. If no third replica is reachable, the
+ * unaware replica was offline while the other was admitted, and can learn of that admission only by joining.
  */
 export function isMembershipOneSided(
   ofOther: HandshakeVerdict | undefined,
@@ -125,7 +128,7 @@ export function mustRejoin(
   if (verdict.judgement !== 'rejoin') return false;
   const mine = state.members.get(own.address);
   if (mine === undefined || !mine.presence.present) return true;
-  // The local state agrees that another node is bound to the address, or that none may be.
+  // This replica's own membership state confirms that its address is bound to another node, or to no node.
   if (!isAwaitingFirstStart(mine) && mine.binding.node !== own.node) return true;
   if (isLost) return true;
   const theirs = state.members.get(other);

@@ -12,16 +12,16 @@ export class PeerState {
   /** When the peer fell silent. Undefined while its messages arrive. */
   silentSinceMs: number | undefined;
   greeting: Omit<PeerHandshakeMessage, 'applied'> | undefined;
-  /** The peer's incarnation in its latest greeting, on this connection or an earlier one. */
+  /** The peer's incarnation in its latest handshake message, on this connection or an earlier one. */
   lastOrigin: string | undefined;
   /**
-   * A record that the peer once reported as applied but lacked in its greeting, which shows that its disk is
+   * A record that the peer once reported as applied but lacked at its handshake, which shows that its disk is
    * an old copy.
    */
   forgotten: CausalRecordId | undefined;
   /**
-   * Whether the greeting was sent again because the peer decided on an outdated one. This happens once per
-   * connection.
+   * Whether the handshake message was resent because the peer based its decision on an outdated one. This
+   * happens at most once per connection.
    */
   isGreetedAgain = false;
   /**

@@ -1,6 +1,7 @@
 /**
- * The records that replicas exchange and journal. Every record has a dot: its position in the stream of its
- * origin, which is one incarnation of one node. Within a stream, sequences run from 1 without gaps.
+ * The records that replicas exchange and journal. Every record has an id (a dot, as in dotted version
+ * vectors): its position in the stream of its origin, which is one incarnation of one node. Within a stream,
+ * sequences run from 1 without gaps.
  */
 export interface CausalRecordId {
   /** An incarnation: 16 hexadecimal digits, drawn at random at every start. */
@@ -36,14 +37,14 @@ export interface Write extends RecordHead {
 }
 
 /**
- * A record without a value that says what its origin has applied: its dependencies are those entries of
- * the origin's version vector that have changed since its last claim.
+ * A record without a value that says what its origin has applied: its dependencies are those entries of the
+ * origin's version vector that have changed since its last progress report.
  */
 export interface ProgressReportRecord extends RecordHead {
   readonly kind: 'claim';
   /**
-   * Whether only other claim records (announcements of what a replica has applied) were applied since the
-   * last one. No replica responds to such a record with its own.
+   * Whether the origin has applied only other progress reports since its own last report. No replica responds
+   * to such a report with a report of its own.
    */
   readonly isEcho: boolean;
 }

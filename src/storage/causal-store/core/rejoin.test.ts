@@ -117,7 +117,8 @@ describe('a rejoining replica', () => {
     const wins = comeBack([testWriteRecord('a2', { stamp: 20, value: undefined })], []).back();
     expect(wins.state.table.get('k')?.value).toBeUndefined();
     expect(wins.records).toHaveLength(2);
-    // Its next write may depend on the delete, so it must never be visible together with the deleted value.
+    // The rejoining replica's next write may depend on the delete, so that write must never be visible
+    // together with the deleted value.
     const early = comeBack(
       [testWriteRecord('a2', { key: 'other', stamp: 20, value: undefined })],
       [],

@@ -86,7 +86,7 @@ function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
   return surplus.sort((one, two) => compareVersions(versionOf(one), versionOf(two)));
 }
 
-/** The local disk's incarnations whose records the others will never get in full. */
+/** Returns this node's incarnations whose records the other replicas will never receive in full. */
 function abandonedBy(old: State, was: ReplicaIdentity, covered: ReadonlyMap<string, number>): string[] {
   const abandoned = new Set([was.origin]);
   // If the other replicas lack the record that marked an origin as abandoned, it must be marked again.

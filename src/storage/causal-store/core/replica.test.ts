@@ -19,7 +19,7 @@ function linked(): ManualReplicaNetwork {
   const network = new ManualReplicaNetwork([a, b]);
   network.link(a, b);
   network.settle();
-  // Both replicas have judged each other, so they now pull.
+  // Both replicas have accepted each other's handshake, so they now pull records.
   network.wait(1);
   network.settle();
   return network;
@@ -153,7 +153,7 @@ it('a replica judged on a stale greeting greets again and keeps its identity', (
   const late = network.messages.filter(isLate);
   network.messages.splice(0, Infinity, ...network.messages.filter((message) => !isLate(message)));
   network.settle();
-  // a claims c's write, and b learns of that claim through c.
+  // Replica a reports that it has applied c's write, and b receives that progress report through c.
   put(network, c, '1');
   rest(network, 9);
   const { origin } = network.replica(a).ledger.own;
@@ -236,7 +236,8 @@ describe('a network partition', () => {
     network.do(b, { type: 'peer-up', address: a });
     network.messages.length = 0;
     for (const { kind, payload } of greetings) network.deliver({ from: a, to: b, kind, payload });
-    // This is a different node, so its records are not accepted until it joins. No healing delay applies.
+    // This is a different node, so its records are not accepted until it joins. The pull delay that follows a
+    // network partition does not apply.
     expect(network.replica(b).exchange.known(a).isHealing).toBe(false);
   });
 });

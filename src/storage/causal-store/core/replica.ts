@@ -204,7 +204,8 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
         this.#exchange.onDown(event.address, nowMs);
         this.#admission.onPeerDown(event.address);
         this.#exchange.forgetStranger(event.address);
-        // A peer at another address may be the replica that has just left this one, so check all again.
+        // A peer at another address may be the replica that has just moved from this address, so decide again
+        // for all peers whether to accept their records.
         this.#exchange.judgeAll();
         break;
       case 'peer-silent':
@@ -297,8 +298,8 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     const node = members.get(address)?.binding.node;
     const current = node === undefined ? undefined : nodes.current(node);
     const peer = this.#exchange.peer(address);
-    // A disconnected peer may have restarted since its last greeting, so what other replicas reported takes
-    // precedence.
+    // A disconnected peer may have restarted since its last handshake, so the incarnation that other replicas
+    // reported takes precedence.
     return peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
   }
 

@@ -44,7 +44,7 @@ function keysOf(state: State): string {
   return lines.sort().join('\n');
 }
 
-/** Compares everything that equal vectors guarantee to be equal. */
+/** Checks that two states agree in everything that equal version vectors guarantee. */
 function expectEqual(one: State, two: State): void {
   expect(one.applied).toEqual(two.applied);
   expect(keysOf(one) === keysOf(two)).toBe(true);
@@ -56,7 +56,7 @@ function expectEqual(one: State, two: State): void {
   expect([one.stampMax, one.table.horizon]).toEqual([two.stampMax, two.table.horizon]);
 }
 
-/** Returns a state with more keys than a scan reads in one turn. */
+/** Returns a state with more keys than a scan reads in one event-loop turn. */
 function largeState(): State {
   const state = new State();
   state.members.found(['x:1', 'y:1']);

@@ -145,7 +145,7 @@ export interface StagedSnapshot {
   /** The total size of the trailer's pieces. */
   endBytes: number;
   header: SnapshotTrailer | undefined;
-  /** Records after the header's vector, in the order they were accepted. */
+  /** The records that the snapshot's version vector does not include, in the order they were accepted. */
   readonly tail: EncodedRecord[];
 }
 

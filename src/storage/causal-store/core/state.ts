@@ -65,9 +65,9 @@ export class State {
   }
 
   /**
-   * Drops the history of claims (reports of applied records) of incarnations that have ended. That includes a
-   * node without an address, after a wipe or a removal, which reports nothing until it has joined as a new
-   * node.
+   * Drops the progress report history of incarnations that have ended. That includes the incarnation of a
+   * node that lost its address through a disk wipe or a removal, because it reports nothing until it has
+   * joined as a new node.
    */
   forgetEnded(): void {
     const bound = this.members.boundNodes();
@@ -78,8 +78,9 @@ export class State {
   }
 
   /**
-   * Recomputes the stable vector, and drops the data that was kept only for lagging members. Nothing is
-   * stable while a member has no node bound to it.
+   * Recomputes which records all members are known to have applied (the stable vector), and drops the data
+   * that was kept only for lagging members. No record is stable while a member's address has no node bound to
+   * it.
    */
   settle(): boolean {
     const speakers: string[] = [];

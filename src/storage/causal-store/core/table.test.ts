@@ -5,7 +5,7 @@ import { parseVersionVector, testWriteRecord } from '../testing/records.ts';
 import { compareVersions, versionOf, type Write } from './record.ts';
 import { LastWriterWinsTable, resolveStaleWrite } from './table.ts';
 
-/** Writes of a few keys by three origins, with stamps that are often equal. */
+/** Generates writes of a few keys by three origins, with timestamps that are often equal. */
 function randomWrites(prng: Prng): Write[] {
   const sequences = new Map<string, number>();
   return Array.from({ length: 60 }, () => {

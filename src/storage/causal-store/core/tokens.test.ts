@@ -186,7 +186,10 @@ describe('compacting a token with gather', () => {
     expect(gathers).toBeGreaterThan(100);
   });
 
-  /** Returns the claims of members a and b after each has claimed everything that the other had. */
+  /**
+   * Returns the progress tracker after members a and b have each reported applying everything that the other
+   * had.
+   */
   function settled(): ReplicaProgressTracker {
     const claims = new ReplicaProgressTracker();
     claims.add(parseRecordId('a5'), parseRecordIds('c3 d4'));

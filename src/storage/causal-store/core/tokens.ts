@@ -5,8 +5,8 @@ import { versionVectorEntryOf } from './vector.ts';
 /**
  * Returns the causal token of a client that held `token` and has now seen the record `seen`. An entry is
  * dropped only when another entry is known to depend on it, through that record's own dependencies or an
- * earlier claim of its origin. An idle origin periodically claims all that it has applied, so a token keeps
- * about one entry per replica, whatever the number of clients, keys and restarts.
+ * earlier progress report of its origin. An idle origin periodically reports all that it has applied, so a
+ * token keeps about one entry per replica, whatever the number of clients, keys and restarts.
  */
 export function advanceCausalToken(
   claims: ReplicaProgressTracker,
@@ -28,8 +28,8 @@ export function advanceCausalToken(
 }
 
 /**
- * Returns an equivalent, smaller causal token. Entries that a claim record of `claimer` depends on are
- * replaced by that record, if every member has it, so that no replica has to wait for it. This keeps a token
+ * Returns an equivalent, smaller causal token. Entries that a progress report of `claimer` depends on are
+ * replaced by that report, if every member has it, so that no replica has to wait for it. This keeps a token
  * short when its client reads the writes of many ended incarnations, or returns after a long time.
  */
 export function compactCausalToken(

@@ -131,7 +131,9 @@ function replicaOf(options: CausalStoreOptions, newId: () => string): CausalRepl
   });
 }
 
-/** Returns the problem, if any, that prevents the replayed replica from starting. */
+/**
+ * Returns the problem, if any, that prevents the replica from starting after its journal has been replayed.
+ */
 function whyNot(replica: CausalReplicaCore, { unreadable }: Replaying, folder: string): string | undefined {
   if (unreadable !== undefined) {
     return `The journal in ${folder} cannot be read by this version: ${unreadable}`;
@@ -145,7 +147,8 @@ function whyNot(replica: CausalReplicaCore, { unreadable }: Replaying, folder: s
 }
 
 /**
- * Counts the starts of all replicas, as far as this one knows. Each start has added an entry to the vector.
+ * Counts how often all replicas together have started, as far as this replica knows. Each start has added an
+ * entry to the version vector.
  */
 function startsOf({ ledger }: CausalReplicaCore): number {
   return ledger.state.applied.size;

@@ -149,7 +149,7 @@ export class PeerLinks {
     for (const receiver of this.#receivers) receiver.resume();
   }
 
-  /** Sends any pending records together at the end of this turn. */
+  /** Sends any pending records together at the end of this event-loop turn. */
   flushSoon(): void {
     if (this.#isFlushDue || this.#up.size === 0) return;
     this.#isFlushDue = true;

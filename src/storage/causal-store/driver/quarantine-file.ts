@@ -3,7 +3,7 @@ import type { QuarantinedWrites } from '../core/events.ts';
 
 /**
  * Writes the quarantined writes to `quarantine-<incarnation>.jsonl`, a line of JSON for each write, and syncs
- * it. The same quarantine has the same file: writing it again after a crash changes nothing.
+ * the file. The name and content are deterministic, so writing it again after a crash changes nothing.
  */
 export function writeQuarantineFile(
   disk: Disk,

@@ -174,7 +174,7 @@ export class CausalStore {
 
   /**
    * Reads a key. If the replica has applied the token's dependencies, `done` is called at once. Otherwise it
-   * is called later, with `uncovered` if they do not arrive within the causal wait.
+   * is called later, with `uncovered` if they do not arrive within `causalWaitMs`.
    */
   get(request: KeyRequest, done: (result: StoreResult) => void): void {
     const token = decodeToken(request.token, this.#group);

@@ -60,7 +60,7 @@ export class CausalStoreWalkthrough {
     };
   }
 
-  /** Runs until it holds, and returns how many seconds that took. */
+  /** Runs until the condition holds, and returns how many seconds that took. */
   until(condition: () => boolean, what: string, withinMs?: number): number {
     const beganMs = this.cluster.nowMs;
     this.cluster.until(condition, what, withinMs);

@@ -1,4 +1,7 @@
-/** For `holdfast/simulate`, which puts faults between a database and its engine, and for `holdfast db`. */
+/**
+ * Exported for `holdfast/simulate`, which injects faults between a `Database` and its SQLite or PostgreSQL
+ * backend, and for `holdfast db`.
+ */
 export type { DatabaseEngine, TransactionSession } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
 export { migrationStepsOf } from '../migrations/list.ts';

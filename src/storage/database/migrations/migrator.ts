@@ -58,7 +58,7 @@ export class Migrator {
     return history;
   }
 
-  /** Returns the `total` of the history if there was nothing to apply. */
+  /** Applies the pending migrations. If there were none, returns the sum of all owners' schema versions. */
   async migrate(): Promise<number | undefined> {
     // Most starts have no migration to apply, and take no lock.
     const history = await this.check();
@@ -164,7 +164,10 @@ export class Migrator {
     return remaining;
   }
 
-  /** Creates the schema and the type that the migration needs on PostgreSQL. */
+  /**
+   * On PostgreSQL, creates the service's schema and the domain type behind `{json}`, if the migration needs
+   * them and they are missing.
+   */
   async #prepare(db: Kysely<AnyTables>, { up }: MigrationStep): Promise<void> {
     const { schema } = this.#options.engine;
     const json = columnTypePlaceholders.json.postgresql;

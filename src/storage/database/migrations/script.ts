@@ -40,8 +40,8 @@ const withLocalSetting = (statement: string): string =>
   statement.replace(sessionSet, 'SET LOCAL ').replace(sessionSetConfig, '$1true');
 
 /**
- * Rejects SET in a migration without a transaction, where it would end with its statement. Timeout settings
- * are allowed, because migrations have their own timeouts.
+ * Rejects SET in a migration without a transaction, where the setting would not apply to the following
+ * statements. Timeout settings are allowed, because migrations have their own timeouts.
  */
 function refuseSettings(statements: readonly string[], file: string): void {
   const setting = statements.find((each) => withLocalSetting(each) !== each && !/_timeout\b/i.test(each));

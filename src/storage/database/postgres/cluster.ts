@@ -19,7 +19,10 @@ export class PostgresHostGroup {
   readonly positions = new WalPositionHistory(limits.positionsMax);
   readonly #clock: Clock;
   readonly #log: Logger | undefined;
-  /** The highest timeline seen, by system identifier. A primary on a lower one has been replaced. */
+  /**
+   * The highest PostgreSQL timeline seen, by system identifier. A primary on a lower timeline has been
+   * replaced by a failover.
+   */
   readonly #timelines = new Map<string, number>();
   readonly #timers = new Map<PostgresServerHandle, Timer>();
   readonly #loggedRoles = new Map<PostgresServerHandle, DatabaseServerState['role']>();
@@ -49,7 +52,10 @@ export class PostgresHostGroup {
     return this.#primary !== undefined && this.roleOf(this.#primary) === 'primary';
   }
 
-  /** Throws a transient error while there is none. A read-only primary still serves reads. */
+  /**
+   * Returns the primary, or throws a transient error while there is none. A read-only primary still serves
+   * reads.
+   */
   primary(purpose: 'read' | 'write'): PostgresServerHandle {
     const primary = this.#primary;
     const role = primary && this.roleOf(primary);

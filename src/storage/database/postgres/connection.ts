@@ -9,18 +9,21 @@ import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts'
 import { initialSettingsSql, platformSettingsSql } from './settings.ts';
 
 /**
- * A connection's state for one service's scope. It is kept per scope, because the same SQL text is a
- * different statement in another schema.
+ * A connection's state for one service's session settings. It is kept per service, because the same SQL text
+ * is a different statement in another schema.
  */
 interface ScopeState {
   readonly platformSettingsSql: string;
-  /** Undefined if statements are sent without a name. */
+  /** The prepared statements, or undefined if named prepared statements are not used. */
   readonly statements: PreparedStatements | undefined;
 }
 
 /** A pooled connection. Statements are pipelined: each is sent without waiting for earlier responses. */
 export class PostgresConnection {
-  /** On a replica, the highest WAL position seen here. A restart may lower it, but ends the connection. */
+  /**
+   * On a replica, the highest replayed WAL position seen on this connection. A server restart may lower the
+   * position, but also ends the connection.
+   */
   replayedLsn = -1n;
   /** Why the connection broke. */
   failure: Error | undefined;

@@ -210,7 +210,7 @@ it.each([
 it('transaction_timeout is reported as unavailable, and the connection is replaced', async () => {
   const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
   const { rows } = await sql`SELECT 1 FROM pg_settings WHERE name = 'transaction_timeout'`.execute(db);
-  // Servers before version 17 lack the setting, and can only raise its error.
+  // Servers before version 17 lack `transaction_timeout`, so there the test raises the same error explicitly.
   const statements =
     rows.length > 0
       ? ['SET LOCAL transaction_timeout = 200', 'SELECT pg_sleep(3)']

@@ -34,7 +34,7 @@ export interface PostgresConnections {
   readonly cluster: PostgresHostGroup;
   readonly replicas: ReadReplicaSelector;
   readonly signals: PostgresWakeSignals;
-  /** The `ServiceSessionSettings` of each engine that uses these connections. */
+  /** The `ServiceSessionSettings` of each `PostgresEngine` (one per service) that uses these connections. */
   readonly holders: Set<PermitHolder>;
   close(): Promise<void>;
 }
@@ -113,8 +113,8 @@ export class PostgresEngine implements DatabaseEngine {
   async #mayWrite(statement: SqlStatement): Promise<boolean> {
     if (statement === writingRoutinesQuery || statement.bookkeeping !== undefined) return false;
 
-    // Another program may have added a function, so the list is read again. While the server is down, the
-    // previous list is used.
+    // Another program may have added an SQL function, so the list of functions with side effects is reloaded.
+    // While the server is down, the previous list is used.
     await this.schemaChanged().catch(ignore);
     return usesSideEffectingRoutine(statement.sql, this.#writingRoutines);
   }
@@ -128,7 +128,7 @@ export class PostgresEngine implements DatabaseEngine {
       // A concurrent index build gets no lock timeout, because it has to wait for older transactions and
       // blocks no query meanwhile.
       if (!/ concurrently\b/.test(stripSqlLiteralsAndComments(statement.sql))) {
-        // If the connection fails, the statement reports it.
+        // The error is ignored here, because a connection failure also fails the statement that follows.
         connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(() => {});
       }
       return this.#runOn(server, connection, statement, scope.withoutTimeout);

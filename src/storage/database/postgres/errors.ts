@@ -27,9 +27,9 @@ export const isFatalSessionError = (error: unknown): boolean => Object(error).se
 const outdated = new WeakSet<Error>();
 
 /**
- * Checks whether the error of a prepared statement that has succeeded before shows that it is outdated, and
- * marks it if so. Parsing it again may help if its result type has changed, its name is unknown, or its
- * parameters no longer fit the columns' types.
+ * Marks the error if it shows that a prepared statement, which has succeeded before, is outdated. Preparing
+ * the statement again may help if its result type has changed, its name is unknown, or its parameters no
+ * longer fit the columns' types.
  */
 export function markStatementOutdated(error: Error): void {
   const { code, routine } = error as { code?: unknown; routine?: unknown };

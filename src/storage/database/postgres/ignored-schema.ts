@@ -4,7 +4,10 @@ import { quoteIdentifier } from '../sql-text.ts';
 /** The service whose tables are looked for. Without a name, the tables of any service count. */
 export interface ServiceTableOwner {
   readonly service?: string | undefined;
-  /** A service without migrations has only the platform's tables, some not recorded under its name. */
+  /**
+   * A service without migrations has only the platform's tables, and some of their migrations are not
+   * recorded under the service's name.
+   */
   readonly hasNoMigrations?: boolean | undefined;
 }
 

@@ -88,7 +88,10 @@ async function leaseConnections(
   return options.connections.lease(key, () => connect(url, forAll, warn));
 }
 
-/** Returns the schema that the service has apart from its URL, if any. */
+/**
+ * Returns the service's own schema, and creates it if each new service in this database gets one. Returns
+ * undefined if the URL names a schema or the service has none.
+ */
 async function schemaOf(url: string, engine: DatabaseEngine, options: PostgresOptions, warn: WarnOnce) {
   const { service, connections } = options;
   const namesSchema = /[?&]schema=[^&#]/.test(url);

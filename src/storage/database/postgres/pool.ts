@@ -26,11 +26,14 @@ export interface PoolOptions {
 }
 
 export interface AcquireOptions {
-  /** Goes ahead of other callers, and gets a connection beyond the pool's size if all are in use. */
+  /**
+   * Whether the caller skips the queue, and gets a connection beyond the pool's size if all connections are
+   * in use.
+   */
   readonly isUrgent?: boolean | undefined;
-  /** The default is until the request's deadline. */
+  /** How long to wait for a connection. By default, the wait lasts until the request's deadline. */
   readonly waitMs?: number | undefined;
-  /** The service that the connection is for. */
+  /** The session settings of the service that requests the connection. */
   readonly scope?: ServiceSessionSettings | undefined;
 }
 
@@ -83,7 +86,7 @@ export class ConnectionPool {
     const clock = this.#clock;
     const endMs = waitMs === undefined ? retryDeadlineMs(clock, limits.retryMsMax) : clock.nowMs() + waitMs;
     // An urgent statement is short and waits for no other service, so it does not count towards its service's
-    // share.
+    // share of the connection pool.
     const holder = isUrgent || scope === defaultSessionSettings ? undefined : scope;
     if (!(await this.#permits.acquire(endMs, isUrgent, holder))) {
       throw new Error('No pooled connection became free. Inside a transaction, query through its tx.');
@@ -102,7 +105,7 @@ export class ConnectionPool {
     throw new Error('Connection terminated unexpectedly');
   }
 
-  /** Fails the callers that wait for a connection, so that they can turn to another server. */
+  /** Rejects the callers that are waiting for a connection, so that they can retry on another server. */
   dismissWaiters(): void {
     this.#permits.dismissWaiters();
   }

@@ -18,11 +18,14 @@ const isExactBy: ReadonlyMap<number, (text: string) => boolean> = new Map([
   [UUID, (text) => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(text)],
 ]);
 
-/** A statement that has a name on one connection. */
+/** A named prepared statement on one connection. */
 export class PreparedStatement {
   readonly name: string;
   readonly text: string;
-  /** The columns of the result. They are set once the statement has succeeded, and so exists. */
+  /**
+   * The result columns. They are set after the first successful execution, which proves that the statement
+   * exists on the server.
+   */
   columns: RowConverter | undefined;
   /** The types that the server has inferred for the parameters. */
   parameterTypes: readonly number[] = [];

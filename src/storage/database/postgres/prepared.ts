@@ -4,8 +4,8 @@ import { classifyStatement } from '../operation.ts';
 import { PreparedStatement } from './prepared-statement.ts';
 
 /**
- * The named statements of one service on one connection. They expire, or a plan for a smaller table would
- * stay in use.
+ * The prepared statements of one service on one connection. They expire, because a query plan made while a
+ * table was small would otherwise stay in use as the table grows.
  */
 export class PreparedStatements {
   readonly #clock: Clock;
@@ -25,7 +25,10 @@ export class PreparedStatements {
     return this.#byText.get(text);
   }
 
-  /** Returns undefined if the statement is unsuitable. */
+  /**
+   * Registers a new prepared statement. Returns undefined if the text is too long, or is a utility statement
+   * other than BEGIN.
+   */
   add(text: string): PreparedStatement | undefined {
     const { name, kind } = classifyStatement(text);
     const isUtilityStatement = kind === 'other' && name !== 'BEGIN';

@@ -11,7 +11,10 @@ const withoutSnapshot = /^(lock|set|reset|show) /;
 const savepointCommands: ReadonlySet<string> = new Set(['SAVEPOINT', 'RELEASE', 'ROLLBACK']);
 const changesIsolation = /^set (local )?transaction/;
 
-/** A rollback to a savepoint undoes this setting together with the statements that were sent before it. */
+/**
+ * Sets a marker that reveals whether a rollback to a savepoint has undone the statements sent before it,
+ * because the rollback undoes the marker too.
+ */
 const setMarker: SqlStatement = { sql: "SET LOCAL holdfast.prologue = 'repeated'", parameters: [] };
 const findMarker: SqlStatement = {
   sql: "SELECT 1 AS found WHERE current_setting('holdfast.prologue', true) = 'repeated'",
@@ -48,8 +51,8 @@ export class TransactionSetupStatements {
     const hasSnapshot = this.#isExclusive || this.#ofPlatform.length > 0;
     if (this.#isOver || !hasSnapshot || classifyStatement(sql).kind !== 'other') return false;
 
-    // The handler's change of isolation level cannot go first once the platform has read, because those
-    // results are valid only under the platform's level.
+    // The handler's change of isolation level cannot be moved before the platform's statements once those
+    // have read data, because their results are valid only under the platform's isolation level.
     const hasRead = this.#ofPlatform.some(
       ({ statement }) => classifyStatement(statement.sql).kind === 'read',
     );
@@ -85,8 +88,8 @@ export class TransactionSetupStatements {
   }
 
   /**
-   * Repeats the platform's statements. It has already acted on their first results, so a different result
-   * counts as a conflict.
+   * Repeats the platform's statements. The platform has already acted on their first results, so a different
+   * result counts as a transaction conflict.
    */
   async repeatPlatform(send: Send): Promise<void> {
     for (const { statement, result } of this.#ofPlatform) {

@@ -19,7 +19,9 @@ export interface QueryPreamble {
 export interface QueryOptions {
   readonly timeoutMs?: number | undefined;
   readonly preamble?: QueryPreamble | undefined;
-  /** Whether the caller repeats the statement after a conflict. Only then may it be a prepared one. */
+  /**
+   * Whether the caller retries the statement after a conflict. Only then may it run as a prepared statement.
+   */
   readonly isRetried?: boolean | undefined;
 }
 
@@ -79,7 +81,8 @@ export class StatementQuery extends Query {
       connection.execute({}, true);
     }
     this.#own = this.#bind(connection, this.#statement.sql, this.#values, false);
-    // The server refuses a prepared statement whose columns have changed, so they are requested only once.
+    // The server rejects a prepared statement whose result columns have changed, so the column descriptions
+    // need to be requested only once.
     const columns = this.#own?.columns;
     if (columns !== undefined && columns.rawRows === this.#statement.rawRows) this.columns = columns;
     else connection.describe(this.#own ? { type: 'S', name: this.#own.name } : { type: 'P' }, true);
@@ -123,7 +126,7 @@ export class StatementQuery extends Query {
     else this.#preamble.completed++;
   }
 
-  /** Returns the named statement that it has used, if any. */
+  /** Binds the values to the statement. Returns the named prepared statement that was used, if any. */
   #bind(
     connection: pg.Connection,
     text: string,

@@ -22,7 +22,7 @@ async function increment(db: Notes, text: string): Promise<number> {
   return (await update.returning('count').executeTakeFirstOrThrow()).count;
 }
 
-/** The server itself says which one it is. */
+/** The query itself reports which server handled the read. */
 const read = (db: Notes, text: string, stalenessMsMax = 0) =>
   db
     .replica({ stalenessMsMax })

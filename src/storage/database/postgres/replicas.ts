@@ -26,7 +26,9 @@ export class ReadReplicaSelector {
   readonly #skipped = new Map<PostgresServerHandle, Skipped>();
   #turn = 0;
   #inFlight: Promise<unknown> = Promise.resolve();
-  /** A request for the position that has not been sent yet. */
+  /**
+   * A query for the primary's WAL position that has not been sent yet, so further reads can still share it.
+   */
   #next: Promise<WalPosition> | undefined;
 
   constructor(cluster: PostgresHostGroup, clock: Clock) {
@@ -78,7 +80,8 @@ export class ReadReplicaSelector {
     const skipped = this.#skipped.get(server);
     if (skipped === undefined) return true;
     if (this.#clock.nowMs() >= skipped.retryAtMs) {
-      // No read waits for this attempt, so a replica that stays behind does not delay reads.
+      // Check the skipped replica again in the background, so that a replica that keeps lagging does not
+      // delay reads.
       this.skip(server, skipped.reason);
       void this.#currentPosition()
         .then((current) => this.#reach(server, current, this.#clock.nowMs() + limits.replicaWaitMs))
@@ -92,7 +95,10 @@ export class ReadReplicaSelector {
     return skipped.reason === 'lag' && replayed.lsn >= position.lsn;
   }
 
-  /** Returns a connection on which `position` is visible, or skips the replica. */
+  /**
+   * Returns a connection to the replica once it has replayed the WAL up to the given position. Otherwise
+   * marks the replica as skipped and returns undefined.
+   */
   async #reach(
     server: PostgresServerHandle,
     { lsn }: WalPosition,

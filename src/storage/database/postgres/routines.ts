@@ -1,7 +1,10 @@
 import type { SqlStatement } from '../engine.ts';
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 
-/** Only a volatile function may write. Of PostgreSQL's own, few have an effect that must not be repeated. */
+/**
+ * Selects the routines that may have side effects. Only a volatile function may write, and few of
+ * PostgreSQL's built-in functions have an effect that must not be repeated.
+ */
 export const writingRoutinesQuery: SqlStatement = {
   sql: `WITH RECURSIVE writers (catalog, id, name) AS (
       SELECT 'pg_proc'::regclass, oid, proname FROM pg_proc

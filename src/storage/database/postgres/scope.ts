@@ -31,7 +31,10 @@ export class ServiceSessionSettings implements PermitHolder {
   readonly restoreSessionSql: string;
   /** Added to the keys of advisory locks, so that services with their own schemas do not block each other. */
   readonly lockOffset: bigint;
-  /** Makes the next statements create their objects where all services find them. */
+  /**
+   * SQL that makes later statements create their objects in the shared default schema instead of the
+   * service's own schema.
+   */
   readonly leaveSchemaSql: string | undefined;
   readonly #options: ServiceSessionSettingsOptions;
 
@@ -72,5 +75,8 @@ export class ServiceSessionSettings implements PermitHolder {
   }
 }
 
-/** The scope of a service that has its connections and their default schema to itself. */
+/**
+ * The session settings of a service that shares neither its connections nor their default schema with another
+ * service.
+ */
 export const defaultSessionSettings: ServiceSessionSettings = new ServiceSessionSettings();

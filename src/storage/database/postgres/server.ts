@@ -34,8 +34,8 @@ const standbyTimelineSql = `GREATEST((SELECT received_tli FROM pg_stat_wal_recei
   (pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline)`;
 
 /**
- * Identifies a period in which no transaction id is reused. A failover ends one, and so does crash recovery,
- * which keeps the timeline but resets the statistics.
+ * Identifies a period in which no transaction id is reused. A failover ends such a period. So does crash
+ * recovery, which keeps the WAL timeline but resets the server's statistics.
  */
 export const transactionEpochSql = `concat_ws(' ',
   CASE WHEN NOT pg_is_in_recovery() THEN ${primaryTimelineSql} END,
@@ -69,7 +69,7 @@ export class PostgresServerHandle {
   readonly #clock: Clock;
   readonly #options: PoolOptions;
   readonly #pool: ConnectionPool;
-  /** One connection of its own, so that health checks do not queue behind slow statements. */
+  /** A dedicated connection for health checks, so that they do not queue behind slow statements. */
   readonly #control: ConnectionPool;
   #unpreparedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -128,7 +128,7 @@ export class PostgresServerHandle {
     return this.#pool.acquire(options).catch(throwTransient);
   }
 
-  /** Lends `work` the connection of the health checks, which lasts as long as the server responds. */
+  /** Runs `work` on the health check connection, which stays open as long as the server responds. */
   async withControlConnection<T>(work: (connection: PostgresConnection) => Promise<T>): Promise<T> {
     const connection = await this.#control.acquire({ waitMs: limits.connectTimeoutMs });
     try {
@@ -185,7 +185,10 @@ export class PostgresServerHandle {
     timer.cancel();
   }
 
-  /** After a schema change, statements are sent without a name until all prepared ones have expired. */
+  /**
+   * After a schema change, statements are sent unprepared until all existing prepared statements have
+   * expired.
+   */
   #pausePreparing(): void {
     this.#unpreparedUntilMs = this.#clock.nowMs() + limits.preparedMs;
   }

@@ -15,7 +15,10 @@ const marker = 'holdfast_service_schema';
 const creationLock = 4_023_985_119;
 const insufficientPrivilege = '42501';
 
-/** The second name is used if a schema of the first exists already, or if PostgreSQL reserves it. */
+/**
+ * Returns two candidate names for the service's schema. The second is used if a schema with the first name
+ * already exists, or if PostgreSQL reserves that name.
+ */
 function namesFor(service: string): [string, string] {
   const plain = service.replaceAll('-', '_');
   return [plain, `holdfast_${plain}`.slice(0, 63)];
@@ -77,7 +80,8 @@ async function create(query: Query, service: string): Promise<Schema> {
 
   const [plain, prefixed] = namesFor(service);
   const existing = await query('SELECT FROM pg_namespace WHERE nspname = $1', plain);
-  // A schema that is named after the user would become the default of every service.
+  // A schema named after the database user would become every service's default schema, because the default
+  // `search_path` begins with `$user`.
   const [{ user } = {}] = await query('SELECT current_user AS user');
   const isFree = existing.length === 0 && !plain.startsWith('pg_') && plain !== user;
   const name = quoteIdentifier(isFree ? plain : prefixed);
@@ -85,8 +89,8 @@ async function create(query: Query, service: string): Promise<Schema> {
   await query(`CREATE SCHEMA ${name}`);
   await grantUsageAsOnDefaultSchema(query, name);
   await query(`CREATE TABLE ${name}.${marker} ()`);
-  // Create the migration history tables now. Otherwise the service would find those of the default schema on
-  // its search path.
+  // Create the migration history tables now. Otherwise the service's `search_path` would resolve to the
+  // history tables in the default schema.
   for (const [table, columns] of Object.entries(historyTableSql)) {
     await query(`CREATE TABLE ${name}.${table} ${columns}`);
   }

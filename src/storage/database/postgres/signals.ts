@@ -8,8 +8,9 @@ import type { PostgresConnection } from './connection.ts';
 const channel = 'holdfast';
 
 /**
- * Signals by LISTEN and NOTIFY, on the connection of the primary's health checks. NOTIFY is never part of a
- * transaction that writes, because it holds a server-wide lock until the commit is flushed.
+ * Sends wake-up signals between instances with LISTEN and NOTIFY, on the primary's health check connection.
+ * NOTIFY is never part of a transaction that writes, because it holds a server-wide lock until the commit is
+ * flushed.
  */
 export class PostgresWakeSignals implements InstanceWakeSignals {
   readonly #cluster: PostgresHostGroup;
@@ -65,7 +66,7 @@ export class PostgresWakeSignals implements InstanceWakeSignals {
     this.#isSending = true;
     let pauseMs: number = limits.signalMs;
 
-    // A topic that is added meanwhile is visited too.
+    // The loop also visits topics that are added while it runs.
     for (const topic of this.#unsent) {
       this.#unsent.delete(topic);
       const statement = { sql: 'SELECT pg_notify($1, $2)', parameters: [channel, topic] };

@@ -46,9 +46,9 @@ const id = 'pg_current_xact_id() AS id';
 const startOverSql = (scope: ServiceSessionSettings): string =>
   ['ROLLBACK AND CHAIN', ...scope.inTransaction].join('; ');
 
-// PostgreSQL takes the snapshot before a statement waits for the exclusive lock, so it would be stale.
-// Therefore one transaction waits, and hands the lock to a second as a session lock. Chaining the two makes a
-// pooler keep both on one connection.
+// PostgreSQL takes the snapshot before a statement waits for the exclusive lock, so the snapshot would be
+// stale. Therefore a first transaction waits for the lock, and passes it as a session-level lock to a second
+// transaction. Chaining the two transactions makes a pooler keep both on one connection.
 const handOverLockSql = (scope: ServiceSessionSettings): string =>
   `SELECT pg_advisory_lock(${exclusiveLock + scope.lockOffset}); ${startOverSql(scope)}`;
 const takeOverLockSql = ({ lockOffset }: ServiceSessionSettings): string =>
@@ -84,7 +84,7 @@ function lockSql(kind: BeginTransactionOptions['kind'], scope: ServiceSessionSet
     SET LOCAL lock_timeout = ${limits.migrationLockMs}; SELECT ${id}`;
 }
 
-/** An empty statement, sent only so that the deferred statements go with it. */
+/** A no-op statement, sent only to flush the deferred statements in its round trip. */
 const carrier: SqlStatement = { sql: 'SELECT', parameters: [], bookkeeping: 'ordinary' };
 
 interface Parts {
@@ -112,7 +112,10 @@ class PostgresTransaction implements TransactionSession {
   #inFlight: Promise<unknown> | undefined;
   /** Set if a command of the platform has failed. A later statement could run outside the transaction. */
   #fatalError: unknown;
-  /** The id by which a lost commit is resolved. A read-only transaction has none. */
+  /**
+   * The transaction id, used to query the outcome if the response to COMMIT is lost. A read-only transaction
+   * has no id.
+   */
   #id: string | undefined;
   #deferred: SqlStatement[] = [];
   #deferredTimer: Timer | undefined;
@@ -202,7 +205,10 @@ class PostgresTransaction implements TransactionSession {
     }
   }
 
-  /** An extension exists once in a database, so it goes where every service finds it. */
+  /**
+   * Runs a migration statement. An extension can be installed only once per database, so CREATE EXTENSION
+   * runs in the default schema, where every service finds it.
+   */
   async #migrate(statement: SqlStatement): Promise<StatementResult> {
     const { connection, scope } = this.#parts;
     const { leaveSchemaSql, settings } = scope;
@@ -278,7 +284,7 @@ class PostgresTransaction implements TransactionSession {
     if (needsPlatformSettings && !this.#hasPlatformSettings) commands.push(connection.platformSettingsSql);
     commands.push(...deferred);
 
-    // A rollback to the handler's savepoint brings its settings back by itself.
+    // A rollback to the handler's savepoint restores the handler's session settings automatically.
     const hasPlatformSettings = needsPlatformSettings || this.#hasPlatformSettings;
     if (!isPlatform && hasPlatformSettings && name !== 'ROLLBACK') commands.push(handlerSettingsSql);
     return commands;
@@ -301,7 +307,8 @@ class PostgresTransaction implements TransactionSession {
       if (this.#hasBegun)
         await connection.command(isExclusive ? handOverLockSql(scope) : startOverSql(scope));
       await prologue.repeatHandler(send).catch((error: unknown) => {
-        // The handler believes that these statements have succeeded, so no savepoint can recover from this.
+        // The handler was already told that these statements succeeded, so a failure to repeat them is fatal
+        // to the transaction, even inside a savepoint.
         this.#fatalError = error;
         throw error;
       });
@@ -322,7 +329,7 @@ class PostgresTransaction implements TransactionSession {
     this.#id = row.id;
   }
 
-  /** Resolves if the transaction has committed nevertheless. */
+  /** Handles an error during COMMIT. Resolves if the transaction committed despite the error. */
   async #commitFailed(error: unknown): Promise<void> {
     const { server, connection } = this.#parts;
     const failure = classifyPostgresError(error);
@@ -331,7 +338,8 @@ class PostgresTransaction implements TransactionSession {
     if (wasRolledBack && this.#fatalError !== undefined) await this.rollback();
     else connection.release(!wasRolledBack);
 
-    // An internal error, unlike a violated constraint, may come after the commit record.
+    // An internal server error, unlike a constraint violation, may occur after the commit record was written,
+    // so the transaction may have committed.
     const isInternal = String((error as { code?: unknown }).code).startsWith('XX');
     if (wasRolledBack && !isInternal) throw server.translate(error, { isWrite: true });
     if (this.#id === undefined) return;

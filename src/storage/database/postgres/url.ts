@@ -1,6 +1,6 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 
-/** The meaning of a URL for one host. */
+/** The connection settings parsed from a single-host URL. */
 export interface PostgresUrlSettings {
   /** The URL with only the parameters that `pg` understands. */
   readonly connectionString: string;
@@ -10,9 +10,12 @@ export interface PostgresUrlSettings {
   readonly usesChannelBinding: boolean;
   /** Whether named prepared statements may be used. */
   readonly mayPrepare: boolean;
-  /** Whether the URL does not specify TLS, so that it is used only if the server demands it. */
+  /** Whether the URL leaves TLS unspecified, in which case TLS is used only if the server requires it. */
   readonly isTlsOpen: boolean;
-  /** What to connect to if the server offers no TLS, where the URL allows that. */
+  /**
+   * The connection string to fall back to if the server offers no TLS. It is set only if the URL allows that
+   * fallback.
+   */
   readonly plaintextString: string | undefined;
   /** Parameters that have no effect. */
   readonly ignored: readonly string[];
@@ -81,13 +84,17 @@ export function schemaFromUrl(url: string): string | undefined {
   return schema === 'public' ? undefined : schema || undefined;
 }
 
-/** Returns whether a server that offers no TLS may be used without it. */
+/**
+ * Translates the URL's TLS parameters for `pg`. Returns whether an unencrypted connection is allowed if the
+ * server offers no TLS.
+ */
 function translateTls(
   kept: Map<string, string>,
   given: ReadonlyMap<string, string>,
   host: string,
 ): boolean {
-  // For Prisma, `sslcert` is the certificate authority. A client certificate would come with its key.
+  // In a Prisma URL, `sslcert` names the CA certificate. If it named a client certificate, the URL would also
+  // have `sslkey`.
   const authority = kept.has('sslkey') || kept.has('sslrootcert') ? undefined : kept.get('sslcert');
   if (authority !== undefined) kept.set('sslrootcert', authority).delete('sslcert');
   if (kept.get('sslrootcert') === 'system') kept.set('sslmode', 'verify-full').delete('sslrootcert');
@@ -114,7 +121,7 @@ export const isTlsRequiredError = (error: unknown): boolean =>
 export const isTlsUnsupportedError = (error: unknown): boolean =>
   /does not support SSL/.test(describeError(error));
 
-/** Adds to a failure of TLS what to change in the URL. */
+/** Extends a TLS error with advice on what to change in the URL. */
 export function explainTlsError(error: unknown): unknown {
   const text = describeError(error);
   let advice: string | undefined;

@@ -29,7 +29,8 @@ export function addColumnWithComputedDefault(native: DatabaseSync, sql: string):
     const update = "UPDATE sqlite_master SET sql = replace(sql, ?, ?) WHERE type = 'table' AND name = ?";
     native.prepare(update).run(marker, expression, table);
   } finally {
-    // This connection reloads the schema now. Others do after the commit, because ALTER changed its version.
+    // This connection reloads the schema now. Other connections reload it after the commit, because ALTER
+    // changed the schema version.
     native.exec('PRAGMA writable_schema = RESET');
     native.enableDefensive(true);
   }

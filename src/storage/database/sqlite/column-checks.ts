@@ -4,7 +4,10 @@ import { type CatalogColumn, sqliteColumnsSql } from '../values/catalog.ts';
 import { columnTypePlaceholders } from '../values/types.ts';
 import type { WarnOnce } from '../warnings.ts';
 
-/** A condition on the stored value `$`, and what the column holds. */
+/**
+ * An SQL condition in which `$` stands for the stored value, and a description of the values that the column
+ * accepts.
+ */
 type Rule = readonly [condition: string, expected: string];
 
 /** A value that breaks one of these rules is refused. */
@@ -24,7 +27,10 @@ const integerOf = (bits: number): Rule => [
   `integers of ${bits} bits (BIGINT has 64)`,
 ];
 
-/** What PostgreSQL would enforce. Existing tables may hold such values, so they only cause a warning. */
+/**
+ * Returns the rule that PostgreSQL would enforce for a column of an ordinary SQL type. Existing tables may
+ * hold values that break it, so a violation only causes a warning.
+ */
 function ordinaryRule({ type, isGenerated }: CatalogColumn): Rule | undefined {
   if (isGenerated) return undefined;
   if (/^(integer|int|int4)$/.test(type)) return integerOf(32);
@@ -68,7 +74,7 @@ export class SqliteColumnTypeChecks {
     });
   }
 
-  /** Any process may have changed the schema. */
+  /** Whether the triggers match the current schema, which any process may have changed. */
   get isCurrent(): boolean {
     return this.#schemaVersion.all()[0]?.schema_version === this.#installedVersion;
   }
@@ -83,7 +89,8 @@ export class SqliteColumnTypeChecks {
       for (const event of ['INSERT', 'UPDATE']) {
         const checks = own.flatMap((column) => checksOf(column, event));
         if (checks.length === 0) continue;
-        // The name includes the version, because a trigger whose table another process dropped lingers.
+        // The trigger's name includes the schema version, because an old trigger remains if another process
+        // drops its table.
         const name = quoteIdentifier(`holdfast_${event}_${table}_${version}`);
         this.#native.exec(`CREATE TEMP TRIGGER IF NOT EXISTS ${name} AFTER ${event}
           ON main.${quoteIdentifier(table)} BEGIN ${checks.join(' ')} END`);
@@ -100,7 +107,7 @@ export class SqliteColumnTypeChecks {
     this.#installedVersion = version;
   }
 
-  /** A trigger would prevent dropping a column that it names. */
+  /** Removes the check triggers, because a trigger prevents dropping any column that it refers to. */
   remove(): void {
     this.#installedVersion = undefined;
     const select = "SELECT name FROM sqlite_temp_master WHERE type = 'trigger' AND name GLOB 'holdfast_*'";

@@ -76,7 +76,7 @@ export class SqliteConnection {
 function decode(rows: unknown[], statement: StatementSync): Omit<StatementResult, 'server'> {
   if (rows.length === 0) return { rows };
   const computed: string[] = [];
-  // Of columns with the same name, a row has the last.
+  // If several result columns have the same name, the row contains the value of the last such column.
   for (const [name, type] of new Map(statement.columns().map(({ name, type }) => [name, type]))) {
     const decoder = type === null ? undefined : sqliteDecoders.get(type);
     if (decoder !== undefined) convertColumn(rows, name, decoder);

@@ -62,7 +62,7 @@ describe('a commit', () => {
     disk.resolve();
     await Promise.all([...writes, settled]);
     await reader.settled();
-    // One flush is for the first commit, one for the seven others, and one for the reader.
+    // One flush is for the first commit, one for the other seven commits, and one for the reader.
     expect(flushes).toHaveBeenCalledTimes(3);
   });
 

@@ -142,7 +142,10 @@ class SqliteEngine implements DatabaseEngine {
     throw new DatabaseUnavailable(new Error(why), { isTransient: false });
   }
 
-  /** Only under the file's lock is it certain that the column checks match the schema. */
+  /**
+   * Begins a write. The column check triggers are certain to match the schema only while the database file's
+   * write lock is held.
+   */
   #beginWrite(): void {
     // An attempt that found the file busy may have got as far as BEGIN.
     if (this.#writer.native.isTransaction) this.#writer.exec('ROLLBACK');

@@ -62,8 +62,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * After a failed fsync Linux marks the pages clean and reports the error only once. They are still in
-   * memory, so a checkpoint copies them to the main file and flushes that.
+   * After a failed fsync Linux marks the pages clean and reports the error only once. The pages are still in
+   * memory, so a checkpoint copies them to the main database file and flushes that file.
    */
   #copyToTables(): void {
     const { busy, log, checkpointed } = this.#checkpoint.get() as Record<string, number>;

@@ -30,8 +30,8 @@ const dialect = {
 };
 
 /**
- * Whether a query that uses these `keys` can address the column. For example, `line_1` is read as `line1`,
- * and is then also sent as `line1`.
+ * Whether a query that uses these `keys` can address the column. For example, `CamelCasePlugin` returns the
+ * column `line_1` as `line1`, but does not convert `line1` back in queries.
  */
 export function isColumnReachableByKey(
   column: Names,
@@ -44,8 +44,8 @@ export function isColumnReachableByKey(
     const { sql } = db.selectFrom(keys.table).select(keys.name).compile();
     return [...column.table.split('.'), column.name].every((name) => sql.includes(quoteIdentifier(name)));
   } catch {
-    // Assume that it can if a plugin throws, since a plugin may need a request context, for example for its
-    // tenant.
+    // Assume that the column is reachable if a plugin throws, since a plugin may need a request context, for
+    // example for its tenant.
     return true;
   }
 }

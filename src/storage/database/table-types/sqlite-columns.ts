@@ -24,7 +24,10 @@ const portableTypes: Readonly<Record<string, string>> = {
   [columnTypePlaceholders.bytes.sqlite]: 'Uint8Array',
 };
 
-/** A type that the two databases read differently is the union of both. */
+/**
+ * Maps SQL types to TypeScript types. If SQLite and PostgreSQL return different types for a column, the
+ * result is the union of both.
+ */
 const ordinaryTypes: readonly (readonly [RegExp, string])[] = [
   [/^((small|big)?int(eger|[248])?|double precision|real|float[48]?)$/, 'number'],
   [/^(text|uuid|date|time|(var)?char(acter)?( varying)?)$/, 'string'],

@@ -10,7 +10,7 @@ export interface TableTypesOptions {
   readonly host: DatabaseClockAndRandom;
   /** The PostgreSQL server to read the types from. */
   readonly postgres?: string | undefined;
-  /** The server to read them from if the migrations do not run on SQLite. */
+  /** The PostgreSQL server to read the types from if the migrations do not run on SQLite. */
   readonly fallback?: string | undefined;
 }
 

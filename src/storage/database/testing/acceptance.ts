@@ -13,7 +13,7 @@ import {
 } from './open.ts';
 import type { TestPlace } from './place.ts';
 
-/** Tests the behaviour that all engines share. */
+/** Tests the behaviour that SQLite and PostgreSQL databases share. */
 export function databaseAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   const place = async () => (await removeAfterTest(newPlace())).place;
   const open = async () => openNotesDatabase(await place());

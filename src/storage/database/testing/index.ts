@@ -1,2 +1,2 @@
-/** Empty databases for tests. Those on PostgreSQL are in `holdfast/database/testing/postgres`. */
+/** Empty databases for tests. The PostgreSQL equivalents are in `holdfast/database/testing/postgres`. */
 export { newSqlite, type TestPlace } from './place.ts';

@@ -83,7 +83,7 @@ export async function expectOldDatabaseAccepted(place: DatabasePlace, row: objec
   await expect(openWithMigrations(place, [releasedMigrations[0], scale])).rejects.toThrow(
     'Migration 2 of test was edited',
   );
-  // That release reads this table alone, and refuses a version beyond its list.
+  // Release 0b06e541 reads only this table, and rejects a version higher than its last migration.
   expect(await selectRows(db, 'SELECT * FROM schema_versions')).toEqual([{ service: 'test', version: 2 }]);
   expect(await selectRows(db, 'SELECT checksum FROM holdfast_migrations ORDER BY version')).toEqual([
     { checksum: 'd8b105514116e83e' },

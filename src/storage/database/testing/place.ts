@@ -6,7 +6,7 @@ import type { DatabasePlace } from '../place.ts';
 /** An empty database that belongs to one test. */
 export interface TestPlace {
   readonly place: DatabasePlace;
-  /** The variables that point a service to it. */
+  /** The environment variables that make a service use this database. */
   readonly env: Readonly<Record<string, string>>;
   remove(): Promise<void>;
 }

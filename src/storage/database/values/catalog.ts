@@ -5,7 +5,7 @@ export interface CatalogColumn {
   readonly name: string;
   /** The declared type, in lower case. */
   readonly type: string;
-  /** The remaining fields are known on SQLite only. */
+  /** The column's default expression. This field and the following fields are set only on SQLite. */
   readonly fallback?: string | null;
   readonly isNullable?: number;
   readonly isKey?: number;
@@ -21,7 +21,8 @@ export const sqliteColumnsSql = `SELECT t.name AS "table", c.name, lower(c.type)
 
 /**
  * A marker table that records that a SQLite file comes from a release that bound numbers as floats. Such a
- * file is otherwise recognized by its lack of checksums, which the first start adds.
+ * file is first recognized by its missing migration checksums, but the first start of a newer release adds
+ * those checksums.
  */
 export const floatBindingMarkerTable = 'holdfast_float_parameters';
 

@@ -103,7 +103,8 @@ function differenceOf(
 ): string | undefined {
   if (isGenerated) return 'is an {id}, for which PostgreSQL refuses a value: leave it out.';
   const isBoundAsFloat = bindsFloats || !Number.isSafeInteger(value);
-  // SQLite converts such numbers to text before the column-check triggers see them.
+  // Check here, because SQLite converts a float to text for a TEXT column before the column-check triggers
+  // see it.
   if (typeof value === 'number' && isBoundAsFloat && /^text|char/.test(type)) {
     return 'is given a number, which PostgreSQL formats differently: pass a string.';
   }

@@ -107,7 +107,7 @@ export class PostgresDifferenceChecker {
     parameters: readonly unknown[],
   ): Iterable<string> {
     for (const { 1: name, 2: operator, index } of outline.matchAll(/(\w+) ?([-+*/]|[<>!=]+|in \() ?\?/g)) {
-      // An assigned value is checked against its column elsewhere.
+      // Skip assignments, because an assigned value is checked against its column's type when it is written.
       if (operator === '=' && !/ (where|on) /.test(outline.slice(0, index))) continue;
       const value = parameterAt(outline, index, parameters);
       const column = columns.find((each) => each.name.toLowerCase() === name);

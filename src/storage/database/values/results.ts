@@ -42,13 +42,17 @@ export function convertComputedColumns(
   }
 }
 
-/** Arithmetic on decimals is exact, and stays text so that it is not rounded. */
+/**
+ * Whether a result column is computed only from integers. A result computed from decimals is exact, and is
+ * returned as text so that it is not rounded.
+ */
 function isComputedFromIntegers(
   source: string,
   list: SqlSelectListAnalyzer,
   catalog: ColumnCatalog,
 ): boolean {
-  // Only these turn integers into NUMERIC. Any other NUMERIC, such as the result of a function, is a decimal.
+  // Only SUM, AVG, ROUND and decimal literals turn integers into NUMERIC. Any other NUMERIC, such as the
+  // result of another function, is treated as a decimal.
   const widensIntegers = /\b(sum|avg|round) \(|\.\d/.test(source);
   const hasCast = /\b(numeric|decimal)\b/.test(source);
   if (!widensIntegers || hasCast) return false;

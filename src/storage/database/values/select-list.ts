@@ -48,7 +48,10 @@ export class SqlSelectListAnalyzer {
     this.#hasUntracedUnion = hasUnion && untracedBranch.test(this.outline);
   }
 
-  /** Returns the expressions behind a result column, through subqueries. If unsure, it returns everything. */
+  /**
+   * Returns the expressions that a result column is computed from, following subqueries. If the column cannot
+   * be traced, it returns the text of the whole statement.
+   */
   sourceOf(column: string): string {
     const name = column === '?column?' ? '' : column.toLowerCase().replaceAll(/\W/g, '_');
     const sources = new Set(this.#named(name));
@@ -91,7 +94,7 @@ export class SqlSelectListAnalyzer {
       if (Array.isArray(token)) this.#collect(token);
       if (!listStarts.has(token)) continue;
 
-      // The first branch of a UNION names the columns of all.
+      // The first branch of a UNION determines the column names of all branches.
       const first = token === 'select' ? previous : [];
       previous = expressionsOf(tokens.slice(index + 1))
         .map(itemOf)
@@ -134,7 +137,8 @@ function withoutConditions(tokens: readonly Token[]): Token[] {
     if (token === 'then') isInCondition = false;
     if (isInRowClause || isInCondition) continue;
 
-    // WITHIN GROUP (ORDER BY price) aggregates what it orders by.
+    // Keep the contents of `WITHIN GROUP (ORDER BY price)`, because the ordering expression is the value that
+    // is aggregated.
     if (!Array.isArray(token) || before === 'group') kept.push(token);
     else kept.push(withoutValueArguments.has(before) ? [] : withoutConditions(token));
   }

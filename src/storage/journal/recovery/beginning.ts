@@ -23,8 +23,9 @@ export type ReplayStart =
 /**
  * Chooses the newest intact snapshot. Falling back to an older snapshot, or to the empty state, is allowed
  * only if all records since then exist. The empty state cannot replace a snapshot at position 0, which holds
- * data that no record does, such as a state received from a peer. Such a snapshot is kept as long as the
- * records from position 0 are, so if those exist without it, none was ever made.
+ * data that is in no record, such as a state received from a peer. Such a snapshot is kept as long as the
+ * records from position 0 are. So if those records exist without it, no snapshot at position 0 was ever
+ * written.
  */
 export function* chooseReplayStart(
   place: JournalLocation,

@@ -18,7 +18,10 @@ export interface ReadFramesResult {
   readonly offset: number;
   /** The offset of the write that contained the last frame read. */
   readonly lastWrite: number;
-  /** A phrase that says why reading stopped. Undefined at `until`, at zeros and at the end of the file. */
+  /**
+   * A phrase that says why reading stopped. Undefined if it stopped normally: at frame `until`, at the zero
+   * padding or at the end of the file.
+   */
   readonly problem: string | undefined;
 }
 

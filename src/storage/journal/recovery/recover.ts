@@ -48,7 +48,10 @@ export interface JournalRecoveryOptions extends JournalLocation {
   readonly report: (damage: Damage) => void;
 }
 
-/** Reads a journal's folder to its end. After damage the folder is left as if it had always ended there. */
+/**
+ * Replays a journal's folder to its end. If there is damage, the journal is truncated so that it ends just
+ * before the damage.
+ */
 export function* recoverJournal(
   options: JournalRecoveryOptions,
   replay: Replay,
@@ -129,7 +132,7 @@ function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskCor
     if (found.kind === 'unused') unused.push(segmentFileName(number));
     else segments.push(found);
   }
-  // Unused segments are not reused, because their zeros may not be durable.
+  // Preallocated segments without records are not reused, because their zero fill may not be durable.
   for (const name of unused) yield* discard(place, name);
   return { kind: 'surveyed', segments };
 }

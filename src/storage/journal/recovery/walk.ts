@@ -26,8 +26,8 @@ export interface SegmentWriteRange {
 
 /**
  * Reads the records from `position` on, starting in the last segment that begins at or before it. Each
- * segment must begin where the previous one ends, so no record can be missing between them, whatever their
- * numbers.
+ * segment must begin where the previous one ends, so no record can be missing between them, even if the
+ * segment numbers have gaps.
  */
 export function* replayRecords(
   place: JournalLocation,

@@ -133,7 +133,7 @@ export async function testJournalResumesAfterRestart(stage: JournalFixture): Pro
     const opened = await openTestJournal(stage);
     expect(recordTexts(opened.records)).toEqual(recordLabels(0, written));
     expect(opened.journal.position).toBe(written);
-    // Each incarnation that writes has its own segment.
+    // Each opening of the journal that appends records starts its own segment.
     expect((await listJournalFiles(stage, '.segment')).length).toBe(
       life === 0 ? 1 : life === 4 ? 4 : life + 1,
     );

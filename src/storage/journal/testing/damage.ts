@@ -53,7 +53,7 @@ export async function testJournalDamageIsDescribed(stage: JournalFixture): Promi
 
 export async function testTailDamageIsDistinguished(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 4);
-  // The first of these records gets its own write, and the others share one.
+  // The first of these records gets its own write, and the remaining records share a second write.
   await fill(stage, 4, 8, true);
   await damageFile(stage, segmentName(2), offsetOf(3) + 20);
   expect(await detectJournalDamage(stage)).toMatchObject({ where: 'tail', position: 7 });
@@ -184,7 +184,7 @@ export async function testTrailingGarbageIgnored(stage: JournalFixture): Promise
   const opened = await openTestJournal(stage);
   expect(recordTexts(opened.records)).toEqual(recordLabels(0, 6));
   await opened.close();
-  // In the last segment, such bytes may be the remains of a torn write.
+  // In the last segment, non-zero bytes after the records may be the remains of a torn write.
   await damageFile(stage, segmentName(2), offsetOf(3) + 200);
   const damage = await detectJournalDamage(stage);
   expect(damage).toMatchObject({ offset: offsetOf(3), where: 'tail', position: 6 });

@@ -173,7 +173,10 @@ export async function testFallbackToFullReplay(stage: JournalFixture): Promise<v
   await next.close();
 }
 
-/** The snapshot holds data that no record does, like a state received from a peer. */
+/**
+ * Tests that a snapshot at position 0 is kept. It holds data that is in no record, such as a state received
+ * from a peer.
+ */
 export async function testSnapshotAtPositionZeroKept(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   await opened.snapshot(textRecord('sent'));

@@ -24,7 +24,7 @@ export class JournalUnderTest {
   readonly #prng: Prng;
   /** The first problem found. */
   problem: string | undefined;
-  /** Undefined while it is being opened, or is down. */
+  /** Undefined while the journal is being opened, or while the host is down. */
   journal: Journal | undefined;
   /** Set when the journal can no longer be opened, because indispensable data is corrupt. */
   lost: OpenFailure | undefined;

@@ -13,7 +13,10 @@ export interface SnapshotStateChunks {
   readonly requests: readonly Uint8Array[];
 }
 
-/** Creates the view on demand, because storing one with each entry would cost more than the entry. */
+/**
+ * Returns a view of the entry's command bytes. It is created on demand, because a stored view would take more
+ * memory than the entry itself.
+ */
 function commandOf({ encoded, commandBytes }: { encoded: Uint8Array; commandBytes: number }): Uint8Array {
   return encoded.subarray(encoded.byteLength - commandBytes);
 }
@@ -22,8 +25,8 @@ const empty = new Uint8Array(0);
 
 /**
  * The state machine and the index of its last applied entry. Only committed entries are applied, each once
- * and in order, so that no two replicas ever apply different ones at an index (Raft, 5.4.3: State Machine
- * Safety). The state and the index change in one step.
+ * and in order, so that no two replicas ever apply different entries at the same index (Raft, 5.4.3: State
+ * Machine Safety). The state and the index change atomically.
  */
 export class AppliedStateMachine {
   readonly #machine: StateMachine;

@@ -24,7 +24,7 @@ describe('a term', () => {
     const network = ManualRaftNetwork.ready(five, { buffers: { batchBytesMax: 1 } });
     network.elect('r5');
     network.settle();
-    // r1 alone has x and y.
+    // Of the followers, only r1 has the entries x and y.
     for (const other of ['r2', 'r3', 'r4']) network.cut('r5', other);
     network.propose('r5', 'x');
     network.propose('r5', 'y');
@@ -183,7 +183,10 @@ describe('a snapshot from the leader', () => {
     expect(network.texts('r1')).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  /** The follower may have acknowledged them, and a quorum may depend on that (Raft, figure 13, step 6). */
+  /**
+   * The follower may have acknowledged the later entries, and a quorum may depend on that (Raft, figure 13,
+   * step 6).
+   */
   it("a leader's snapshot keeps the later entries that the follower's log already has", () => {
     const network = led();
     network.isolate('r2');
@@ -193,7 +196,7 @@ describe('a snapshot from the leader', () => {
     network.deliver(first);
     network.sync('r1');
     for (const parcel of network.take('r1', 'r3')) network.deliver(parcel);
-    // r3 knows that a is committed, r1 does not.
+    // r3 knows that entry `a` is committed, but r1 does not.
     const received = network.snapshotOf('r3');
     expect(received.head.base.index).toBe(2);
     network.deliver(second);

@@ -20,7 +20,7 @@ export interface ConsensusOptions extends RaftLeaderRoleOptions {
  */
 export class RaftRoleMachine {
   readonly #options: ConsensusOptions;
-  /** A candidate begins with a pre-vote. */
+  /** The current role. The candidate role includes the pre-vote phase that precedes an election. */
   #role: RaftRole = 'follower';
   #isPreVote = false;
   #lead: RaftLeaderRole | undefined;
@@ -106,7 +106,10 @@ export class RaftRoleMachine {
     this.#options.election.hasten(this.#options.outbox.nowMs);
   }
 
-  /** Another replica may have become leader during the pause; if so, its heartbeat arrives soon. */
+  /**
+   * Handles a pause of this process. Another replica may have become leader during the pause; if so, its
+   * heartbeat arrives soon.
+   */
   paused(pausedMs: number): void {
     const { state, election, outbox } = this.#options;
     if (this.#lead === undefined) election.postpone(outbox.nowMs);
@@ -114,8 +117,8 @@ export class RaftRoleMachine {
   }
 
   /**
-   * Handles a message, term first (Raft, 5.1): an older term is rejected, and a newer one makes this replica
-   * a follower.
+   * Handles a message, checking its term first (Raft, 5.1): an older term is rejected, and a newer term makes
+   * this replica a follower.
    */
   hear(from: Member, message: Exclude<RaftMessage, { kind: 'recall' | 'recalled' }>): void {
     if (message.kind === 'request-vote') {

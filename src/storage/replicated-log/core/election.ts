@@ -87,8 +87,8 @@ export class Election {
   }
 
   /**
-   * Returns this replica's election delay. Each rank has its own time slot, so that two rarely start an
-   * election at once.
+   * Returns this replica's election delay. Each voter has its own time slot, by the rank of its id, so that
+   * two voters rarely start an election at once.
    */
   #turnMs(stepMs: number): number {
     const { id, membership } = this.#state;

@@ -34,7 +34,10 @@ export type LogEntry = {
   | { readonly kind: 'empty' }
 );
 
-/** The position of a log's last entry. The replica with the later one can lead (Raft, 5.4.1). */
+/**
+ * The position of a log's last entry. Elections compare positions: a candidate must be at least as up to date
+ * as its voters (Raft, 5.4.1).
+ */
 export interface LogPosition {
   readonly term: number;
   readonly index: number;

@@ -3,7 +3,7 @@ import type { SnapshotStateChunks } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { DiskIntegrityState } from './recovery.ts';
 
-/** An opaque token for a request. The core returns it with the response. */
+/** An opaque token for a request. The replica returns it with the response. */
 export type RequestToken = unknown;
 
 export type Proposal = {
@@ -38,7 +38,7 @@ export type ReplicaEvent = { readonly nowMs: number } & (
     }
   /** This process was paused for `pausedMs`. */
   | { readonly type: 'paused'; readonly pausedMs: number }
-  /** This many further appended records are durable. */
+  /** The next `records` appended records have become durable. */
   | { readonly type: 'durable'; readonly records: number }
   | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
   | { readonly type: 'propose'; readonly proposal: Proposal }
@@ -80,9 +80,15 @@ export type ReplicaEffect =
   | { readonly type: 'append'; readonly record: Uint8Array }
   | { readonly type: 'send'; readonly to: string; readonly kind: number; readonly payload: Uint8Array }
   | { readonly type: 'send-snapshot'; readonly to: string; readonly term: number }
-  /** Writes the current state to a journal snapshot. The driver confirms with `snapshot-saved`. */
+  /**
+   * Asks the driver to write the current state to a journal snapshot. The driver confirms with
+   * `snapshot-saved`.
+   */
   | { readonly type: 'save-snapshot' }
-  /** Writes the recovery marker. The driver confirms with `doubt-noted`. */
+  /**
+   * Asks the driver to write the recovery marker, a file that records that this disk has lost votes or
+   * entries. The driver confirms with `doubt-noted`.
+   */
   | { readonly type: 'note-doubt' }
   /** Recovery is complete, so the recovery marker can be removed. */
   | { readonly type: 'clear-doubt' }
@@ -102,8 +108,8 @@ export type Report =
   | { readonly type: 'leader'; readonly term: number; readonly id: number }
   | { readonly type: 'stepped-down'; readonly term: number; readonly why: string }
   /**
-   * The disk may have lost votes or entries. The replica neither votes nor responds until all others have
-   * reported what they know.
+   * The disk may have lost votes or entries. The replica neither votes nor responds until all other voters
+   * have reported their state.
    */
   | { readonly type: 'doubt'; readonly why: 'damaged' | 'old-copy' | 'blank' }
   /** The peers started a new log without this replica. It has a log of its own, so it does not join them. */

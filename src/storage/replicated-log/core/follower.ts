@@ -23,8 +23,8 @@ export function handleAppend(
   for (const entry of entries) {
     index++;
     if (index < log.base.index || log.termAt(index) === entry.term) continue;
-    // A conflict with a snapshot means that the peers started a new log without this replica. The two must
-    // not merge.
+    // A conflict with a snapshot means that the peers started a new log without this replica. The two logs
+    // must not be merged.
     assert(index > log.base.index, 'what a snapshot covers is the same in every log');
     if (index <= log.lastIndex) {
       assert(index > commit, 'nothing that is committed is cut off');

@@ -37,7 +37,10 @@ export class RaftLeaderRole {
     this.#checkAtMs = outbox.nowMs + limits.electionMs;
   }
 
-  /** The index of the term's first entry. Once it is applied, so are all entries of earlier terms. */
+  /**
+   * The index of the term's first entry. Once that entry is applied, all entries of earlier terms have been
+   * applied too.
+   */
   get first(): number {
     return this.#leadership.first;
   }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { ManualRaftNetwork } from '../testing/core-network.ts';
 
-/** r1 leads; all others are up, and have just been linked. */
+/** Returns a network in which r1 leads, and all other replicas are up and have just connected. */
 function led(size = 3): ManualRaftNetwork {
   const network = ManualRaftNetwork.ready(Array.from({ length: size }, (_, index) => `r${index + 1}`));
   network.elect('r1');

@@ -5,8 +5,9 @@ import type { LeaderReplication } from './leadership.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
 
 /**
- * Leadership transfer (thesis, 3.10): to the voter with the highest id once it has kept up for some seconds,
- * or away from a full disk. Proposals wait meanwhile, and the successor then campaigns at once.
+ * Leadership transfer (thesis, 3.10). The leader transfers to the voter with the highest id once that voter
+ * has kept up for some seconds, or to another voter if the leader's own disk is full. Proposals wait during
+ * the transfer, and the successor starts an election at once.
  */
 export class LeadershipTransfer {
   readonly #leadership: LeaderReplication;
@@ -18,7 +19,7 @@ export class LeadershipTransfer {
   #checkAtMs: number;
   #held: Proposal[] = [];
   #heldBytes = 0;
-  /** Replicas that did not complete a transfer. Others are tried before them. */
+  /** Replicas to which a leadership transfer has failed. Other replicas are tried first. */
   readonly #failedTargets = new Set<number>();
 
   constructor(leadership: LeaderReplication, outbox: ReplicaEffectBuffer) {

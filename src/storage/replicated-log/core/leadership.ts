@@ -53,7 +53,10 @@ export class LeaderReplication {
     return this.#first;
   }
 
-  /** Whether this many further proposals, of this total size, may be in flight. */
+  /**
+   * Whether `proposals` more proposals, with a total size of `bytes`, fit within the limits on proposals in
+   * flight.
+   */
   hasRoom(proposals: number, bytes: number): boolean {
     const isMany = this.#requesters.size + proposals > limits.proposalsMax;
     return !isMany && this.#proposedBytes + bytes <= limits.proposalBytesMax;
@@ -150,7 +153,9 @@ export class LeaderReplication {
     for (const { address } of this.#others()) this.#options.outbox.send(address, message);
   }
 
-  /** A read waits for the next heartbeat round, which all reads of one turn share (thesis, 6.4). */
+  /**
+   * A read waits for the next heartbeat round, which all reads of one event-loop turn share (thesis, 6.4).
+   */
   read(requester: RequestToken): void {
     this.#isRoundDue = true;
     this.#reads.push({ requester, round: this.#round + 1 });
@@ -163,12 +168,13 @@ export class LeaderReplication {
     const round = membership.reachedByMajority((voter) =>
       voter.id === id ? this.#round : (this.progressOf(voter.id)?.round ?? 0),
     );
-    // Reads are in round order. Committed entries are already applied, so confirmed reads need not wait.
+    // Reads are sorted by heartbeat round. Committed entries are already applied, so confirmed reads need not
+    // wait.
     const first = this.#reads.findIndex((read) => read.round > round);
     return this.#reads.splice(0, first < 0 ? this.#reads.length : first).map(({ requester }) => requester);
   }
 
-  /** Whether a majority was heard since then (check quorum; thesis, 6.2). */
+  /** Whether a majority of the voters has responded since `sinceMs` (check quorum; thesis, 6.2). */
   hasMajority(sinceMs: number): boolean {
     const { id, membership } = this.#options.state;
     return membership.isMajority(

@@ -22,7 +22,7 @@ describe('a log', () => {
   it('matches an array model under random appends, truncations and compactions', () => {
     forEachSeed(20, (prng) => {
       const log = new InMemoryLog();
-      // The first element represents the base.
+      // The first element represents the log's base, the position before its first entry.
       const model = [{ term: 0, word: '', bytes: 0 }];
       let base = 0;
       for (let step = 0; step < 200; step++) {

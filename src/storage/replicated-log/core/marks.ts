@@ -1,7 +1,7 @@
 /**
- * Tracks how many votes and entries (together called promises) each peer has made durable. A replica includes
- * this count, its mark, in every message. A replica that restarts with a lower mark than its peers remember
- * has a new or restored disk, and has lost votes or entries.
+ * Tracks how many votes and log entries each peer has made durable. A replica includes this count, the `mark`
+ * field, in every message. A replica that restarts with a lower count than its peers remember has a new or
+ * restored disk, and has lost votes or entries.
  */
 export class PeerDurableWriteCounts {
   readonly #marks = new Map<number, number>();
@@ -11,10 +11,7 @@ export class PeerDurableWriteCounts {
     for (const [id, mark] of marks) this.#marks.set(id, mark);
   }
 
-  /**
-   * Whether any peer's count of promises (durable votes and entries) has changed since the counts were
-   * persisted.
-   */
+  /** Whether any peer's count of durable votes and entries has changed since the counts were persisted. */
   get isChanged(): boolean {
     return this.#isChanged;
   }

@@ -56,7 +56,7 @@ export class RaftMembership {
     return numbers[Math.floor(numbers.length / 2)] ?? 0;
   }
 
-  /** Returns the membership at an index of the log. */
+  /** Returns the membership that applies at a log index. */
   seatsAt(index: number): readonly Seat[] {
     const found = this.#history.findLast((each) => each.index <= index);
     return must(found, 'the seats at the base of the log').seats;

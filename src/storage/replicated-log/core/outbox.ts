@@ -46,9 +46,9 @@ export class ReplicaEffectBuffer {
 
   /**
    * Sends a message once all records appended so far are durable. It is dropped if another term has begun by
-   * then: its statement about the log may no longer be true, and would count for the old term's leader. On a
-   * full disk, votes and heartbeat responses are dropped so that they do not pile up; they will be requested
-   * again. Acknowledgements of entries are bounded by how many entries a leader sends.
+   * then, because what it says about the log may no longer be true, and the old term's leader would count it
+   * towards a quorum. On a full disk, votes and heartbeat responses are dropped so that they do not pile up;
+   * they will be requested again. Acknowledgements of entries are bounded by how many entries a leader sends.
    */
   promise(to: Member, message: RaftMessage): void {
     const state = this.#state;

@@ -29,9 +29,9 @@ export class PersistentState {
   #owner: number | undefined;
   /** The last entry passed to the journal. */
   #written = 0;
-  /** The number of promises, which are votes and log entries, that this replica has ever made durable. */
+  /** The number of votes and log entries that this replica has ever made durable. */
   #mark = 0;
-  /** For each record that is not durable yet, whether it is a promise: a vote or a log entry. */
+  /** For each record that is not durable yet, whether it holds a vote or a log entry. */
   #inFlight: boolean[] = [];
   #waiting: { readonly records: number; readonly run: () => void }[] = [];
   /** Records that have become durable since the start. */
@@ -91,7 +91,7 @@ export class PersistentState {
   }
 
   /**
-   * Raises the count of promises (durable votes and entries) to `mark`, when peers remember more than this
+   * Raises the count of durable votes and entries to `mark`, when peers remember a higher count than this
    * disk does.
    */
   countFrom(mark: number): void {
@@ -134,7 +134,7 @@ export class PersistentState {
     else this.#waiting.push({ records, run });
   }
 
-  /** Records that this many further records are durable. */
+  /** Marks the next `records` appended records as durable. */
   durable(records: number): void {
     for (const isPromise of this.#inFlight.splice(0, records)) if (isPromise) this.#mark++;
     this.#durable += records;
@@ -155,7 +155,7 @@ export class PersistentState {
     return {
       id,
       ballot,
-      // Includes the pending writes, because the snapshot counts only once they are durable.
+      // Includes the pending writes, because the snapshot takes effect only once those writes are durable.
       mark: this.#mark + this.#inFlight.filter((isPromise) => isPromise).length,
       marks: marks.all(),
       base: { index, term: must(log.termAt(index), 'the term of what is applied') },
@@ -192,9 +192,9 @@ export class PersistentState {
   }
 
   /**
-   * Replaces the entries from `first` on, skipping those that a snapshot covers. A snapshot may already
+   * Replaces the entries from `first` on, skipping entries that a snapshot covers. A snapshot may already
    * reflect records that follow it in the journal, because they were waiting for disk space. Such records are
-   * replayed on a state that already includes them, and entries that the last of them truncated must not
+   * replayed on a state that already includes them, and entries that the last such record truncated must not
    * reappear.
    */
   replayEntries(first: number, entries: readonly LogEntry[]): void {

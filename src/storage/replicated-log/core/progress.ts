@@ -12,7 +12,10 @@ export class FollowerProgress {
   heardMs: number;
   /** The last heartbeat that the follower has acknowledged. */
   round = 0;
-  /** Since when it has been reachable and replicating; undefined while it is not. */
+  /**
+   * The time since which the follower has been reachable and replicating, or undefined if it currently is
+   * not.
+   */
   steadySinceMs: number | undefined;
   /** The last index of each unacknowledged message with entries. */
   #inFlight: number[] = [];
@@ -56,7 +59,10 @@ export class FollowerProgress {
     this.#probe(Math.max(this.match + 1, next));
   }
 
-  /** The follower has acknowledged a heartbeat, so earlier unacknowledged messages are sent again. */
+  /**
+   * Records that the follower has acknowledged a heartbeat. It is reachable, so the leader may resend
+   * messages that were never acknowledged.
+   */
   heard(round: number): void {
     if (round > this.round) this.round = round;
     this.#isWaiting = false;

@@ -5,7 +5,10 @@ import { formatLog } from '../testing/entries.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-/** Returns a network in which r3 leads, x is committed everywhere and the marks are persisted. */
+/**
+ * Returns a network in which r3 leads, x is committed everywhere, and each replica has persisted its peers'
+ * counts of durable votes and entries.
+ */
 function begun(addresses: readonly string[] = three): ManualRaftNetwork {
   const network = ManualRaftNetwork.ready(addresses);
   network.elect('r3');

@@ -6,14 +6,17 @@ import type { PersistentState } from './persistent-state.ts';
 export type RecoveryResponse = Extract<RaftMessage, { kind: 'recalled' }>;
 
 /**
- * `doubted`: the disk is damaged, or has the recovery marker of an earlier incarnation. `blank`: the disk is
- * empty. `whole`: all writes are present.
+ * `doubted`: the disk is damaged, or an earlier process left a recovery marker on it to record a loss of
+ * data. `blank`: the disk is empty. `whole`: all writes are present.
  */
 export type DiskIntegrityState = 'whole' | 'doubted' | 'blank';
 
 export type ReplicaRecoveryStatus =
   | 'waiting'
-  /** The disk has lost votes or entries. That must be recorded before the replica makes new ones. */
+  /**
+   * The disk has lost votes or entries. The loss must be recorded before the replica votes or appends entries
+   * again.
+   */
   | 'forgotten'
   /** The peers started a new log without this replica. The two logs must not be mixed. */
   | 'stranger'
@@ -35,7 +38,10 @@ export type ReplicaRecoveryStatus =
 export class ReplicaRecovery {
   readonly #state: PersistentState;
   readonly #timeoutMs: number;
-  /** Responses by address, because a responder may be unknown to this disk. */
+  /**
+   * Responses are keyed by address, because a responder may be missing from the membership stored on this
+   * disk.
+   */
   readonly #responses = new Map<string, RecoveryResponse>();
   #condition: DiskIntegrityState;
   #sinceMs = 0;
@@ -140,8 +146,9 @@ export class ReplicaRecovery {
   }
 
   /**
-   * Detects that two of three disks were emptied and began a new log while this replica was away. Normally
-   * some peer has seen each vote and entry of this replica, but here none has seen any.
+   * Whether the peers began a new log while this replica was down, as when two of three disks were wiped.
+   * Normally each vote and entry of this replica is known to some peer, but in this case no peer knows of
+   * any.
    */
   get #isStranger(): boolean {
     const others = this.#others();
@@ -180,7 +187,10 @@ export class ReplicaRecovery {
     );
   }
 
-  /** The other voters, according to the replica with the latest log; initially, as configured. */
+  /**
+   * The other voters, according to the replica with the most up-to-date log. Initially they come from the
+   * configuration.
+   */
   #others(): readonly Seat[] {
     const { log, membership, id } = this.#state;
     let last = log.last;

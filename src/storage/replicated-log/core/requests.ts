@@ -1,7 +1,10 @@
 import { ByteReader, ByteWriter } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
-/** The index at which a command was applied, and its result. A repeated proposal gets those of the first. */
+/**
+ * The index at which a command was applied, and its result. A repeated proposal gets the index and result of
+ * the first proposal.
+ */
 export interface AppliedCommand {
   readonly index: number;
   readonly result: Uint8Array;
@@ -9,7 +12,8 @@ export interface AppliedCommand {
 
 /**
  * Results by idempotency key, so that a repeated proposal takes effect once and gets the first result (Raft,
- * 8; thesis, 6.3). It is part of the replicated state, and changed only by the log. The oldest are evicted.
+ * 8; thesis, 6.3). The table is part of the replicated state, and is changed only by log entries. The oldest
+ * results are evicted.
  */
 export class DeduplicationTable {
   readonly #requestsMax: number;

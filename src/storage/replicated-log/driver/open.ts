@@ -52,7 +52,7 @@ export interface ReplicatedLogOptions {
 
 export type OpenedLog =
   | { readonly ok: true; readonly log: ReplicatedLog }
-  /** One sentence about what happened, and one about what to do. */
+  /** `message` says what went wrong and what to do. */
   | { readonly ok: false; readonly message: string };
 
 /** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
@@ -93,7 +93,7 @@ class Opening {
 
   /**
    * Opens the journal. Damage is recorded before it is repaired. The peers still have the lost data, and the
-   * replica does not participate until they have reported what they know.
+   * replica does not participate until they have reported their state.
    */
   #open(onDamage: 'stop' | 'truncate'): void {
     const { host, segmentBytes, fatal, observe = ignore } = this.#options;

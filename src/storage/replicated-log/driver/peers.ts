@@ -16,7 +16,7 @@ import { SnapshotReader } from '../snapshot.ts';
 
 type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
 
-/** An event for the core, before the driver adds the time. */
+/** An event for the Raft replica, before the driver adds its timestamp. */
 export type UntimestampedReplicaEvent = WithoutTime<ReplicaEvent>;
 
 export interface PeerLinksOptions {
@@ -24,7 +24,7 @@ export interface PeerLinksOptions {
   readonly address: string;
   readonly session: string;
   readonly clusterKey: string | undefined;
-  /** Passes an event from another replica to the core. */
+  /** Passes an event from a peer to the local Raft replica. */
   readonly dispatch: (event: UntimestampedReplicaEvent) => void;
   readonly traces: MessageTraces;
   readonly observe: Observe<LinkEvent>;
@@ -85,7 +85,10 @@ export class PeerLinks {
     }
   }
 
-  /** A link that refuses messages is unusable. It is dialled again, and the core detects what is missing. */
+  /**
+   * Sends a message. A link that rejects a message is reconnected, and the Raft replica detects which
+   * messages were lost.
+   */
   send(to: string, kind: number, payload: Uint8Array): void {
     const link = this.#up.get(to);
     const { traces } = this.#options;
@@ -96,7 +99,7 @@ export class PeerLinks {
     if (this.#dialled.delete(to)) this.#dialled.set(to, this.#links.connect(to));
   }
 
-  /** Sends the messages queued in this turn now. */
+  /** Immediately sends the messages queued in this event-loop turn. */
   flush(): void {
     for (const link of this.#up.values()) link.flush();
     this.#options.traces.flushed();

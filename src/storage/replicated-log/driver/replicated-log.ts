@@ -44,7 +44,7 @@ export interface LogStatus {
   readonly leader: Member | undefined;
   /** The last entry that is committed and has taken effect. */
   readonly applied: number;
-  /** The last entry in the log here. */
+  /** The index of the last entry in this replica's log. */
   readonly last: number;
   readonly members: readonly Seat[];
 }
@@ -67,7 +67,7 @@ export interface ReplicatedLogDependencies {
   readonly observe: Observe<LogEvent>;
 }
 
-/** A running replica of the log: its core, journal, links and clock. */
+/** A running replica of the log: its Raft state machine, journal, peer connections and clock. */
 export class ReplicatedLog {
   readonly #parts: ReplicatedLogDependencies;
   readonly #replica: Replica;
@@ -109,7 +109,7 @@ export class ReplicatedLog {
     this.#reportProgress();
   }
 
-  /** The core, for checkers and metrics. It must not be changed. */
+  /** The Raft state machine, exposed for checkers and metrics. Callers must not modify it. */
   get replica(): Replica {
     return this.#replica;
   }
@@ -215,7 +215,8 @@ export class ReplicatedLog {
       case 'answer':
       case 'read-answer':
       case 'change-answer':
-        // The core treats `requester` as opaque. It is the callback that was passed in with the request.
+        // The Raft replica treats `requester` as opaque. It is the callback that was passed in with the
+        // request.
         (effect.requester as (result: unknown) => void)(effect.answer);
         break;
       case 'status':

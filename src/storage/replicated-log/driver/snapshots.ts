@@ -42,7 +42,10 @@ export class SnapshotScheduler {
     if (isDue && host.clock.nowMs() >= this.#notBeforeMs) this.#take();
   }
 
-  /** Does nothing while a snapshot is in progress; the next becomes due when that one ends. */
+  /**
+   * Starts a snapshot unless one is in progress. In that case, the next snapshot becomes due when the current
+   * snapshot ends.
+   */
   #take(): void {
     const { host, replica, buffers, observe } = this.#parts;
     const { index } = replica.applied;

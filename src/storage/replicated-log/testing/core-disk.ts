@@ -4,7 +4,7 @@ import type { LogBuffers } from '../limits.ts';
 import { decodeRecord } from '../records.ts';
 import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
 
-/** A core's journal, as the test keeps it: a snapshot, and the records after it. */
+/** A replica's journal, kept in memory by the test: a snapshot, and the records after it. */
 export class InMemoryReplicaJournal {
   snapshot: readonly Uint8Array[] = [];
   records: Uint8Array[] = [];

@@ -41,8 +41,8 @@ interface Incarnation {
 }
 
 /**
- * Replica cores without drivers. The test controls time, the disks and the network: nothing becomes durable
- * or arrives until it says so. Ids follow the order of the addresses, from 1.
+ * Raft replicas without I/O. The test controls time, the disks and the network: nothing becomes durable or is
+ * delivered until the test triggers it. Ids follow the order of the addresses, from 1.
  */
 export class ManualRaftNetwork {
   nowMs = 0;
@@ -104,8 +104,8 @@ export class ManualRaftNetwork {
   }
 
   /**
-   * Replays a replica's journal, and links it to all running replicas. A replica that joins later knows the
-   * earlier ones.
+   * Replays a replica's journal, and connects it to all running replicas. A replica that joins later is
+   * configured with the earlier replicas as members.
    */
   start(address: string): void {
     const { recallPatienceMs = limits.recallPatienceMs } = this.#options;

@@ -3,7 +3,7 @@ import { tornWritesExample, wipedDiskExample } from './stories/disks.ts';
 import { leadershipTransferExample, learnerExample, preVoteExample } from './stories/leaders.ts';
 import { raftFigure7Example, raftFigure8Example } from './stories/paper.ts';
 
-/** Annotated example runs for newcomers, generated from the cores' own events. */
+/** Annotated example runs for newcomers, generated from the events of real Raft replicas. */
 export const raftWalkthroughs: Readonly<Record<string, () => string>> = {
   'figure-7': raftFigure7Example,
   'figure-8': raftFigure8Example,

@@ -63,7 +63,7 @@ export function resolveNotFoundReads(
   return { type: 'cyclic' };
 }
 
-/** The input that all passes over the reads share. */
+/** The input that all passes over the not-found reads share. */
 interface Setting {
   readonly layout: SessionOrderedHistory;
   readonly source: Int32Array;
@@ -83,10 +83,11 @@ class Round {
   /** Whether this pass inferred a delete that the vector clocks do not reflect yet. */
   isNew = false;
   /**
-   * The reads that no delete can explain. Only as many are kept as the explanation of a violation examines.
+   * The reads that no delete can explain. The list is capped at the number of reads that are examined to
+   * explain a violation.
    */
   readonly inexplicable: UnexplainedNotFoundRead[] = [];
-  /** The reads that saw one of several deletes. */
+  /** The not-found reads that more than one delete could explain. */
   readonly unsettled = new IntList();
 
   constructor(setting: Setting) {

@@ -18,7 +18,8 @@ describe('the causal checker and the reference definition', () => {
       }
       if (!isRight) wrong[isOk ? 'missed' : 'found']++;
     }
-    // Both verdicts must be common, and few violations may need the exhaustive search that the checker omits.
+    // Both consistent and inconsistent histories must be common. Only a few violations may require the
+    // exhaustive search that the checker omits.
     expect(wrong.found).toBeGreaterThan(seeds / 5);
     expect(wrong.found).toBeLessThan((4 * seeds) / 5);
     expect(wrong.missed).toBeLessThan(wrong.found / 100);

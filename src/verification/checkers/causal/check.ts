@@ -30,9 +30,9 @@ export interface CausalViolation {
 
 /**
  * Checks a history for causal consistency with one order of writes for all clients (causal convergence). Time
- * and memory are proportional to operations times sessions; an absent read without a delete id may cost the
- * square of the sessions, over several rounds. Throws `resource_exhausted` if the vector clocks exceed
- * limits.ts.
+ * and memory are proportional to operations times sessions. A not-found read without a delete id may take
+ * time quadratic in the number of sessions, over several passes. Throws `resource_exhausted` if the vector
+ * clocks exceed limits.ts.
  */
 export function checkCausal(history: CausalHistory): CausalVerdict {
   const layout = new SessionOrderedHistory(history);

@@ -16,12 +16,15 @@ export class VectorClocks {
   readonly #layout: SessionOrderedHistory;
   readonly #width: number;
   readonly #entries: Int32Array;
-  /** The write that each read saw in the last sweep. */
+  /** The write that each read saw in the last pass over the history. */
   readonly #source: Int32Array;
-  /** Whether an operation's clock grew in this sweep. */
+  /** Whether an operation's vector clock grew in the current pass over the history. */
   readonly #hasGrown: Uint8Array;
   #isFirst = true;
-  /** The next operation of each session. If a sweep ends early, all earlier ones have been processed. */
+  /**
+   * The next operation to process in each session. If a pass ends early, all earlier operations of that
+   * session have been processed.
+   */
   readonly next: Int32Array;
 
   constructor(layout: SessionOrderedHistory) {

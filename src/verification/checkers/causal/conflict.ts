@@ -40,8 +40,9 @@ export function findWriteConflict(
 }
 
 /**
- * Explains an inferred order by the path that adds the fewest operations to those already shown. The path may
- * end at any read that saw the later write and has the earlier one in its causal past.
+ * Explains an inferred ordering of two writes by the path that adds the fewest operations to those already in
+ * the report. The path may end at any read that saw the later write and has the earlier write in its causal
+ * past.
  */
 function orderOf(
   graph: OperationOrderGraph,
@@ -81,8 +82,8 @@ function sharing(graph: OperationOrderGraph, orders: readonly CycleEdge[]): read
 }
 
 /**
- * Shortens a cycle by skipping a write where an earlier write of its session proves the same order. Inference
- * reports only each session's last write.
+ * Shortens a cycle by skipping a write where an earlier write of its session proves the same ordering. Such
+ * shortcuts exist because the inferred edges start only at each session's last write.
  */
 function shortened(graph: OperationOrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
   for (const [index, { link, past }] of orders.entries()) {
@@ -98,7 +99,7 @@ function shortened(graph: OperationOrderGraph, orders: readonly CycleEdge[]): re
   return orders;
 }
 
-/** Rotates a cycle of orders so that it starts at the given operation. */
+/** Rotates a cycle of ordering edges so that it starts at the given operation. */
 function rotated(orders: readonly CycleEdge[], from: number): readonly CycleEdge[] {
   const first = orders.findIndex(({ link }) => link.from === from);
   return [...orders.slice(first), ...orders.slice(0, first)];

@@ -51,8 +51,8 @@ function namedIn(
 }
 
 /**
- * Generates a short history of one or two keys in which a few reads return another value. Every get that
- * finds nothing has a known source: those that saw the initial state of a key that is deleted elsewhere are
+ * Generates a short history of one or two keys in which a few reads return a different value. Every not-found
+ * read has a known source, because reads that saw the initial state of a key that is deleted elsewhere are
  * removed.
  */
 function changedHistory(seed: number): readonly RecordedOperation[] {

@@ -14,14 +14,16 @@ export type ViolationEvidence =
   | { readonly type: 'diverged'; readonly one: number; readonly other: number }
   /** A cycle of operations that depend on each other. */
   | { readonly type: 'circular'; readonly links: readonly OrderingEdge[] }
-  /** The read found nothing, although a value is in its past and no delete can explain that. */
+  /**
+   * The read found nothing, although a put of the key is in its causal past and no delete can explain that.
+   */
   | { readonly type: 'lost'; readonly past: readonly OrderingEdge[] }
   | StaleReadEvidence
   | WriteConflictEvidence;
 
 /**
- * Evidence of a stale read. `past` ends with a read of the write that `later` begins with, and a write
- * between them overwrote that value.
+ * Evidence of a stale read. The path `past` ends with the read, and the path `later` begins with the write
+ * that it saw. A write that is causally between that write and the read overwrote the value.
  */
 export interface StaleReadEvidence {
   readonly type: 'overwritten';
@@ -65,7 +67,7 @@ export function shortestCausalCycle(
   return { type: 'circular', links: must(best, 'a cycle among the reads that the sweep did not reach') };
 }
 
-/** Returns the shortest proof that a value is in the past of a read that found nothing. */
+/** Returns the shortest proof that a put of the key is in the causal past of a read that found nothing. */
 export function lostValueEvidence(
   graph: OperationOrderGraph,
   reads: readonly UnexplainedNotFoundRead[],
@@ -82,8 +84,8 @@ export function lostValueEvidence(
 }
 
 /**
- * Yields the writes of a read's key. If the key was never deleted, any of them in the causal past of an empty
- * read proves that read wrong.
+ * Yields the writes of a read's key. If the key was never deleted, any such write in the causal past of a
+ * not-found read proves that read wrong.
  */
 function* writesOf({ layout }: OperationOrderGraph, read: number): Iterable<number> {
   for (let write = 0; write < layout.count; write++) {

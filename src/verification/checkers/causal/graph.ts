@@ -4,15 +4,15 @@ import { elementAt, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 
 /**
- * The orders that every commit order must contain: session order, reads-from and the inferred orders, stored
- * as the predecessors of each operation. The nodes after the operations are the placeholder deletes of
- * inference.ts, one for each read that saw one of several deletes. The history is causally consistent exactly
- * when the graph has no cycle (AWDIT, section 4).
+ * The ordering edges that every commit order must contain: session order, reads-from and the inferred write
+ * order, stored as the predecessors of each operation. The nodes after the operations are placeholder deletes
+ * (see inference.ts), one for each not-found read that more than one delete could explain. The history is
+ * causally consistent exactly when the graph has no cycle (AWDIT, section 4).
  */
 export class OperationOrderGraph {
   readonly layout: SessionOrderedHistory;
   readonly source: Int32Array;
-  /** The reads that saw one of several deletes. */
+  /** The not-found reads that more than one delete could explain. */
   readonly unsettled: Int32Array;
   readonly count: number;
   readonly #from: Int32Array;

@@ -13,9 +13,10 @@ export type CausalOperation =
 
 /**
  * The operations of a key-value store's clients, for `checkCausal`. A session is one client's operations in
- * order, at any replicas; sessions may be recorded in any order. Do not record certain failures, or reads
- * without a response. An operation takes 16 bytes besides its key and value. Throws `invalid_argument` for a
- * value or delete id that is written twice, and `resource_exhausted` beyond the bounds in limits.ts.
+ * order, at any replicas; sessions may be recorded in any order. Do not record operations that definitely
+ * failed, or reads without a response. An operation takes 16 bytes besides its key and value. Throws
+ * `invalid_argument` for a value or delete id that is written twice, and `resource_exhausted` beyond the
+ * bounds in limits.ts.
  */
 export class CausalHistory {
   readonly #recorder = new HistoryRecorder();

@@ -6,7 +6,7 @@ import { WriteVisibilityIndex } from './visible.ts';
 import { forEachKeySessionReadGroup } from './walk.ts';
 import { writesWithUnknownOutcome } from './writes.ts';
 
-/** Orders between writes: `from[i]` comes before `to[i]`, because of what `read[i]` returned. */
+/** Ordering edges between writes: `from[i]` comes before `to[i]`, because of what `read[i]` returned. */
 export interface InferredWriteOrderEdges {
   readonly from: IntList;
   readonly to: IntList;
@@ -40,8 +40,8 @@ export function inferWriteOrderEdges(
 
   /**
    * For the reads of one key and session, infers that each write in a read's causal past precedes the write
-   * that the read returned. This is the checker's innermost loop. It processes one run of writes at a time,
-   * so that its cursors stay in registers.
+   * that the read returned. This is the checker's innermost loop. It processes the writes of one session at a
+   * time, so that its cursors stay in registers.
    */
   function orderBefore(visible: WriteVisibilityIndex, key: number, reads: Int32Array): void {
     const { where, writes } = visible;
@@ -82,7 +82,8 @@ export function inferWriteOrderEdges(
     orderBefore(seenDeletes, key, reads.filter(hasSeenValue));
   });
 
-  // Most placeholder deletes precede no write. They cannot be on a cycle, so their predecessors are omitted.
+  // A placeholder delete represents the unknown delete that a not-found read saw. Most placeholders precede
+  // no write and so cannot be on a cycle, so their predecessors are omitted.
   const precedesWrite = new Uint8Array(unsettled.length);
   for (const from of inferred.from.view()) {
     if (from >= count) precedesWrite[from - count] = 1;

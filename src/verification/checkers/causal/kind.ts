@@ -69,7 +69,7 @@ const missed: Readonly<Record<string, ViolationKind>> = {
   'reads-from session-order reads-from session-order': 'writes-follow-reads',
 };
 
-/** Whether the cycle orders a value and a delete each before the other. */
+/** Whether the cycle requires a put to come both before and after a delete. */
 function isResurrection(graph: OperationOrderGraph, orders: readonly CycleEdge[]): boolean {
   const [one, other] = orders.map(({ link }) => link.from);
   return orders.length === 2 && isDeleted(graph, one) !== isDeleted(graph, other);

@@ -5,8 +5,8 @@ import { hasUnknownOutcome } from './operation.ts';
 import type { Mark } from './recorder.ts';
 
 /**
- * A history with its operations numbered session by session: within a session, earlier is smaller. Sessions
- * come first, in the order they were named, and final states last.
+ * A history with its operations numbered session by session, so that within a session an earlier operation
+ * has a lower number. Sessions come first, in the order they were named, and the replicas' final states last.
  */
 export class SessionOrderedHistory {
   readonly count: number;

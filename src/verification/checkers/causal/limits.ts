@@ -8,8 +8,8 @@ export const limits = {
   /** The longest list of integers, such as the list of inferred orders between writes. */
   intsMax: 1 << 28,
   /**
-   * Maximum rounds of inferring which delete each empty read saw. Beyond it the check stays sound but may
-   * miss violations. Every round but the last resolves at least one read.
+   * Maximum rounds of inferring which delete each not-found read saw. Beyond this limit the check stays sound
+   * but may miss violations. Every round but the last resolves at least one read.
    */
   absentRoundsMax: 32,
   /**

@@ -23,9 +23,9 @@ export function findStaleRead(
 }
 
 /**
- * Returns a bounded number of stale reads: those with a write in their past that overwrote the value they
- * returned. Inference reports only each session's last write in a read's past. That suffices, since its past
- * includes that of the session's earlier writes.
+ * Returns a bounded number of stale reads: reads whose causal past has a write that overwrote the value they
+ * returned. Only each session's last write in a read's causal past is examined. That suffices, because that
+ * write's causal past includes the causal past of the session's earlier writes.
  */
 function staleReads(
   graph: OperationOrderGraph,

@@ -5,9 +5,9 @@ import { type GraphSearch, readsFromEdgeKind } from './search.ts';
 export type OrderingEdgeReason =
   | { readonly type: 'session-order' }
   | { readonly type: 'reads-from' }
-  /** The edge leads to a final state, which is read after all operations. */
+  /** The edge leads to a replica's final state, which is read after all operations. */
   | { readonly type: 'end' }
-  /** `read` returned the value of the link's `to`, although `from` is in its causal past. */
+  /** `read` returned the value written by the edge's `to`, although `from` is in the read's causal past. */
   | { readonly type: 'inferred'; readonly read: number };
 
 export interface OrderingEdge {

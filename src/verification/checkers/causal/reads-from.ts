@@ -5,7 +5,7 @@ import { isDelete, isRead, operationCodes } from './operation.ts';
 
 /**
  * Computes the reads-from relation (`wr`): for each read, the write whose value it returned. A read that
- * found nothing has a writer only if the store reported which delete it saw; the others have
+ * found nothing has a writer only if the store reported which delete it saw. Other not-found reads have
  * `noOperationIndex`, and absent.ts examines them. `bad` is a violation that a single read shows by itself.
  */
 export function computeReadsFrom(layout: SessionOrderedHistory): {

@@ -10,8 +10,8 @@ export const sessionOrderEdgeKind = 0;
 export const readsFromEdgeKind = 1;
 
 /**
- * A breadth-first search from one operation to earlier or to later ones. A step to any operation of the same
- * session counts as one link. The time is linear in the number of operations.
+ * A breadth-first search from one operation to earlier or to later operations. A step to any operation of the
+ * same session counts as one edge. The time is linear in the number of operations.
  */
 export class GraphSearch {
   readonly #graph: OperationOrderGraph;
@@ -29,8 +29,8 @@ export class GraphSearch {
   #taken = 0;
   #found = 0;
   /**
-   * For each session, the boundary of the operations found so far: a backward search has found all before it,
-   * and a forward search all from it on.
+   * For each session, the boundary of the operations found so far: a backward search has found all operations
+   * before the boundary, and a forward search all operations from the boundary on.
    */
   readonly #edge: Int32Array;
   #hasFoundFinals = false;
@@ -59,12 +59,12 @@ export class GraphSearch {
     return elementAt(this.#from, operation) !== noOperationIndex;
   }
 
-  /** Returns the distance of a found operation from the origin, in links. */
+  /** Returns the number of edges between the search's origin and an operation that it found. */
   linksTo(operation: number): number {
     return elementAt(this.#links, operation);
   }
 
-  /** The operation from which another was found: one link nearer to the origin. */
+  /** Returns the operation's parent in the search tree, which is one edge nearer to the origin. */
   nearer(operation: number): number {
     return elementAt(this.#from, operation);
   }
@@ -77,7 +77,10 @@ export class GraphSearch {
     return elementAt(this.#how, operation);
   }
 
-  /** Expands the search until nothing is left within `linksMax` links, or until it finds `target`. */
+  /**
+   * Expands the search until it has found every operation within `linksMax` edges, or until it finds
+   * `target`.
+   */
   widen(linksMax: number, target?: number): this {
     for (let links = 0; links < linksMax && this.#taken < this.#found; links++) {
       if (target !== undefined && this.hasFound(target)) break;
@@ -86,7 +89,7 @@ export class GraphSearch {
     return this;
   }
 
-  /** Expands the search by one link. */
+  /** Expands the search by one level. */
   #widenOnce(): void {
     for (const end = this.#found; this.#taken < end; this.#taken++) {
       const operation = elementAt(this.#queue, this.#taken);

@@ -3,12 +3,16 @@ import { elementAt, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 
 /**
- * Groups writes into runs, one for each key and session in which they are visible, in session order. Only the
- * last write of a run that a clock covers matters, since the earlier ones precede it in every possible order.
- * A cursor in each run finds that write, and only moves forward while clocks grow.
+ * Groups writes into runs. A run lists, in session order, the writes to one key that are visible in one
+ * session. Only the last write of a run that a vector clock covers matters, since the earlier writes precede
+ * it in every possible order. A cursor in each run finds that write, and only moves forward while the vector
+ * clocks grow.
  */
 export class WriteVisibilityIndex {
-  /** The range of runs for each key: from `first[key]` up to, but excluding, `first[key + 1]`. */
+  /**
+   * The range of runs (per-session lists of writes) for each key: from `first[key]` up to, but excluding,
+   * `first[key + 1]`.
+   */
   readonly first: Int32Array;
   /** The session of each run, which is the sequence of writes to one key that are visible in one session. */
   readonly session: Int32Array;
@@ -17,7 +21,7 @@ export class WriteVisibilityIndex {
   readonly where: Int32Array;
   /** The offset at which each run begins, followed by the end of the last run. */
   readonly start: Int32Array;
-  /** One past the last write found in each run. */
+  /** For each run of writes, the index after the last write found so far. */
   readonly #cursor: Int32Array;
 
   /**

@@ -3,7 +3,10 @@ import type { SessionOrderedHistory } from './layout.ts';
 import { hasUnknownOutcome, isRead, operationCodes } from './operation.ts';
 import { WriteVisibilityIndex } from './visible.ts';
 
-/** The acknowledged writes, which are visible from their place in their session. */
+/**
+ * Returns an index of the acknowledged writes, each of which is visible from its own position in its session
+ * onwards.
+ */
 export function acknowledgedWrites(layout: SessionOrderedHistory): WriteVisibilityIndex {
   const isSeen = (operation: number): boolean =>
     !isRead(elementAt(layout.code, operation)) && !hasUnknownOutcome(elementAt(layout.code, operation));

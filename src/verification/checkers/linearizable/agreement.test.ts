@@ -62,7 +62,7 @@ function agree<State, Whole, Input, Output>(
     }
     if (type === 'not-linearizable') wrong++;
   }
-  // Both verdicts must be common.
+  // Both linearizable and non-linearizable histories must be common.
   expect(wrong).toBeGreaterThan(seeds / 8);
   expect(wrong).toBeLessThan((7 * seeds) / 8);
 }

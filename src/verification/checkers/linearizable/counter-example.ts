@@ -17,13 +17,16 @@ export interface CounterExample<Input, Output> {
   /** The operation that would have to be linearized next, but cannot be. */
   readonly stuck: TimedOperation<Input, Output>;
   /**
-   * A readable explanation: the operations with one line per client, the order that fits, and the one that
-   * does not.
+   * A readable explanation: the operations with one line per client, the longest valid order, and the
+   * operation that cannot follow it.
    */
   readonly lines: readonly string[];
 }
 
-/** @param best The longest valid linearization that was found for a part that is not linearizable. */
+/**
+ * @param best The longest valid linearization that was found for a partition of the history that is not
+ * linearizable.
+ */
 export function buildCounterExample<State, Input, Output>(
   model: Model<State, Input, Output>,
   part: readonly TimedOperation<Input, Output>[],
@@ -67,8 +70,8 @@ function fits(names: readonly string[], state: string): string {
 }
 
 /**
- * Replays the longest linearization. An operation that is treated as pending may be placed where its real
- * response would be wrong.
+ * Replays the longest linearization. An operation whose response was dropped during shrinking may be
+ * linearized at a point where its real response would be wrong.
  */
 function replay<State, Input, Output>(
   model: Model<State, Input, Output>,

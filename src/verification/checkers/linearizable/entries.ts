@@ -57,7 +57,9 @@ export class CallReturnLinkedList {
     return elementAt(this.#next, entry);
   }
 
-  /** Whether the entry is a call. The first return ends the calls that may come next. */
+  /**
+   * Whether the entry is a call. Only the calls before the first return in the list may be linearized next.
+   */
   isCall(entry: number): boolean {
     return elementAt(this.#returnOf, entry) !== noOperationIndex;
   }

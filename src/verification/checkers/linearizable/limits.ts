@@ -8,26 +8,29 @@ export const limits = {
   /** The maximum fraction of the remaining steps that one shrinking attempt may use. */
   shrinkTryShare: 0.1,
   /**
-   * Maximum size of the configurations that a search remembers. Beyond it the search continues, and may
-   * repeat work.
+   * Maximum size of the memo of visited search states. Beyond this size the search continues, and may repeat
+   * work.
    */
   memoBytesMax: 1 << 28,
-  /** The bytes that are counted for each remembered configuration, besides its characters. */
+  /**
+   * The overhead in bytes that is counted for each memoized search state, in addition to the length of its
+   * key.
+   */
   memoEntryBytes: 64,
   /**
-   * Window sizes: a counter-example is first sought among this many operations before the one that cannot be
-   * placed.
+   * Window sizes: a counter-example is first sought among this many operations before the operation that
+   * cannot be linearized.
    */
   windows: [8, 32, 128, 512, 2_048],
   /** Characters of an operation or a state in a counter-example. */
   textCharsMax: 60,
   /**
-   * Maximum operations drawn in a counter-example, counted from the end. Beyond it, those that only explain
-   * other results are omitted.
+   * Maximum operations drawn in a counter-example, counted from the end. Beyond this limit, operations that
+   * only explain the results of other operations are omitted.
    */
   drawnMax: 40,
-  /** Columns of a diagram. A wider one becomes a list. */
+  /** Maximum width of a diagram, in columns. A wider diagram is printed as a list instead. */
   diagramColumnsMax: 200,
-  /** Maximum operations of an order that are named, counted from the end. */
+  /** Maximum operations of a linearization that an explanation lists. The last operations are shown. */
   namedMax: 20,
 } as const;

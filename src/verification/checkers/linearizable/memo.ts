@@ -1,6 +1,6 @@
 import { limits } from './limits.ts';
 
-/** The configurations that a search has visited, as exact strings, in bounded memory. */
+/** The states that a search has visited, stored as exact strings in bounded memory. */
 export class VisitedSearchStates {
   readonly #seen = new Set<string>();
   readonly #bytesMax: number;
@@ -11,7 +11,8 @@ export class VisitedSearchStates {
   }
 
   /**
-   * Whether the configuration has not been recorded before. Once the memo is full, new ones are not recorded.
+   * Whether the search state has not been recorded before. Once the memo is full, new states are not
+   * recorded.
    */
   isNew(configuration: string): boolean {
     if (this.#seen.has(configuration)) return false;

@@ -4,9 +4,9 @@ import type { TimedOperation } from './operation.ts';
 import type { PendingOperations } from './pending.ts';
 
 /**
- * Determines which pending operations (those without a response) could explain the results of the operations
- * that are waiting to be placed. If all pending operations overwrite, their resulting states are fixed, so
- * the responses that each could explain are computed once.
+ * Determines which pending operations (operations without a response) could explain the results of the
+ * operations that may be linearized next. If all pending operations overwrite the state, their resulting
+ * states are fixed, so the responses that each could explain are computed once.
  */
 export class PendingOperationDependencies<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -17,7 +17,10 @@ export class PendingOperationDependencies<State, Input, Output> {
    * the state.
    */
   readonly #written: readonly State[] | undefined;
-  /** For each operation queried so far, the groups that could explain it. */
+  /**
+   * For each operation queried so far, the groups of equivalent pending operations that could explain its
+   * result.
+   */
   readonly #explaining = new Map<number, readonly number[]>();
   #steps = 0;
 

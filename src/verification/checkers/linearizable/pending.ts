@@ -9,12 +9,12 @@ interface Group {
 }
 
 /**
- * The operations without a response. Equivalent ones form a group, of which only the earliest needs to be
- * tried, because the later ones remain available for the same purpose.
+ * The operations without a response. Equivalent operations form a group. Only the earliest operation of a
+ * group needs to be tried, because any later member could be used in its place and remains available.
  */
 export class PendingOperations<Input, Output> {
   readonly #groups: readonly Group[];
-  /** The groups from which some operations have been placed, in order. */
+  /** The groups of which at least one operation has been linearized, in order. */
   readonly #begun: number[] = [];
 
   /** @param callOf Returns the position of an operation's call among all calls and returns. */
@@ -39,7 +39,7 @@ export class PendingOperations<Input, Output> {
     return this.#groups.length;
   }
 
-  /** Returns the next unplaced operation of a group, or undefined if there is none. */
+  /** Returns a group's next operation that has not been linearized, or undefined if there is none. */
   nextOf(group: number): number | undefined {
     const { operations, taken } = this.#group(group);
     return operations[taken];
@@ -58,7 +58,7 @@ export class PendingOperations<Input, Output> {
     if (this.#group(group).taken === 0) this.#begun.splice(this.#begun.indexOf(group), 1);
   }
 
-  /** Encodes how many operations of each group have been placed. */
+  /** Encodes how many operations of each group have been linearized. */
   taken(): string {
     return this.#begun.map((group) => `${group}:${this.#group(group).taken}`).join(' ');
   }

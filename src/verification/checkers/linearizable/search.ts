@@ -12,7 +12,10 @@ export type LinearizationSearchResult = 'linearizable' | 'not-linearizable' | 'u
 /** One step of the search: an operation that has been appended to the order being tried. */
 interface Move<State> {
   readonly operation: number;
-  /** The group of an operation without a response, or else `noOperationIndex`. */
+  /**
+   * For an operation without a response, the index of its group of equivalent operations; otherwise
+   * `noOperationIndex`.
+   */
   readonly group: number;
   /** The move was forced, so there is no alternative to try when backtracking. */
   readonly isForced: boolean;
@@ -85,8 +88,7 @@ export class LinearizationSearch<State, Input, Output> {
   }
 
   /**
-   * Appends to the order the next operation that leads to an unvisited configuration. Returns false if there
-   * is none.
+   * Linearizes the next operation that leads to an unvisited search state. Returns false if there is none.
    */
   #advance(): boolean {
     for (; this.#list.isCall(this.#cursor); this.#cursor = this.#list.after(this.#cursor)) {
@@ -109,8 +111,8 @@ export class LinearizationSearch<State, Input, Output> {
     const effect = this.#effectOf(operation);
     const isRedundant =
       effect === 'overwrites' && (this.#moves.at(-1)?.group ?? noOperationIndex) !== noOperationIndex;
-    // Skip redundant operations and read-only ones. A read-only operation that fits would already have been
-    // placed.
+    // Skip redundant and read-only operations. A read-only operation that is valid in this state would
+    // already have been linearized.
     if (effect === 'observes' || isRedundant) return false;
 
     this.#steps++;
@@ -147,8 +149,8 @@ export class LinearizationSearch<State, Input, Output> {
   }
 
   /**
-   * Places all read-only operations that are valid in the current state. Removing each one's return makes
-   * later calls eligible.
+   * Linearizes all read-only operations that are valid in the current state. Removing their returns from the
+   * list makes later calls eligible.
    */
   #settle(): void {
     let entry = this.#list.first;

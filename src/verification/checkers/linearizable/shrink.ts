@@ -15,10 +15,11 @@ export interface NonLinearizableSubset<Input, Output> {
 }
 
 /**
- * Finds a few operations that show why a part is not linearizable. Removing an operation could make a correct
- * history incorrect: a read would return a value that was never written. So it is treated as pending instead:
- * it may have taken effect at any time after its call, or never. That keeps a linearizable history
- * linearizable, so any violation that remains is real. The result is minimal, unless the steps run out first.
+ * Finds a few operations that show why a partition of the history is not linearizable. Removing an operation
+ * could make a correct history incorrect: a read would return a value that was never written. So the
+ * operation is treated as pending instead: it may have taken effect at any time after its call, or never.
+ * That keeps a linearizable history linearizable, so any violation that remains is real. The result is
+ * minimal, unless the step budget runs out first.
  */
 export class CounterExampleShrinker<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -79,11 +80,12 @@ export class CounterExampleShrinker<State, Input, Output> {
   }
 
   /**
-   * Whether these operations cannot be linearized when all others are treated as pending. If so, they become
-   * the new core.
+   * Whether these operations cannot be linearized when all other operations are treated as pending. If so,
+   * they become the current counter-example.
    */
   #isWrong(operations: readonly TimedOperation<Input, Output>[]): boolean {
-    // Charge for setting up the search too, which takes time in proportion to the size of the whole part.
+    // Deduct the search's setup from the step budget too, because it takes time in proportion to the size of
+    // the whole partition.
     this.#stepsLeft -= this.#part.length;
 
     const kept = new Set(operations);
@@ -111,7 +113,10 @@ export class CounterExampleShrinker<State, Input, Output> {
   }
 }
 
-/** Returns the operation that had to follow the longest order: the remaining one that returned first. */
+/**
+ * Returns the operation that had to follow the longest valid linearization: of the operations not in it, the
+ * first to return.
+ */
 export function firstUnlinearizedOperation<Input, Output>({
   kept,
   best,

@@ -2,7 +2,7 @@ import type { LogEntry } from './history.ts';
 import { isAppend, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
-/** Checks that no number was assigned twice. `observations` must be sorted by number. */
+/** Checks that no entry number was assigned twice. `observations` must be sorted by entry number. */
 export function findDuplicateEntryNumber(
   observations: readonly LogEntryObservation[],
 ): LogViolation | undefined {
@@ -19,8 +19,8 @@ export function findDuplicateEntryNumber(
 }
 
 /**
- * Checks that every number holds the entry that clients saw there. Without a log, their observations are
- * compared with each other.
+ * Checks that the log holds, at each entry number, the entry that clients saw there. Without a final log, the
+ * clients' observations are compared with each other.
  */
 export function findEntryContentMismatch(
   observations: readonly LogEntryObservation[],

@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
  */
 export type Append = TimedOperation<string, number | 'failed'>;
 
-/** A read of the entry at a number. The output is null if there was none. */
+/** A read of the log entry with a given number. The output is null if there was no such entry. */
 export type NumberRead = TimedOperation<number, string | null>;
 
 export interface LogEntry {

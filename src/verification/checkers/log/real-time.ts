@@ -2,9 +2,9 @@ import { isAppend, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation } from './violation.ts';
 
 /**
- * Checks that the numbers follow real time: no entry may provably have been appended after a higher one
- * existed. It takes one pass, tracking the latest entry so far. `observations` are sorted by number, and
- * entries below `firstNumber` existed before the first operation.
+ * Checks that entry numbers follow real time: no entry may provably have been appended after a
+ * higher-numbered entry existed. It takes one pass, tracking the latest entry so far. `observations` are
+ * sorted by number, and entries below `firstNumber` existed before the first operation.
  */
 export function findRealTimeViolation(
   observations: readonly LogEntryObservation[],

@@ -6,8 +6,9 @@ import { type LogViolation, logViolation, quoteEntryContent } from './violation.
 /**
  * Checks that every entry whose number no client received can be explained by a request without a response,
  * each of which explains at most one entry. Such a request may take effect at any time after its call, so it
- * explains an entry unless that entry, or a higher one, was there before. Identical requests are
- * interchangeable: the earliest explains the lowest entry. A foreign entry needs no explanation.
+ * explains an entry unless that entry, or a higher-numbered entry, existed before the call. Identical
+ * requests are interchangeable: the earliest request explains the lowest entry. An entry from a writer
+ * outside the history needs no explanation.
  */
 export function findPhantomLogEntry(
   appends: readonly Append[],

@@ -2,7 +2,7 @@ import { drawOperationTimeline, truncateText } from '../linearizable/diagram.ts'
 import type { Append, NumberRead } from './history.ts';
 
 export type LogViolationKind =
-  /** A replica leaves a number out, or has one twice. */
+  /** A replica's log skips an entry number, or has the same number twice. */
   | 'gap'
   /** The logs of two replicas differ. */
   | 'diverged'
@@ -10,7 +10,7 @@ export type LogViolationKind =
   | 'doubled'
   /** An entry that was acknowledged or read is missing. */
   | 'lost'
-  /** The number holds another entry than the one that was appended or read there. */
+  /** The entry at a number differs from the entry that was appended or read there. */
   | 'altered'
   /** A request that began later has the lower number. */
   | 'reordered'

@@ -19,7 +19,10 @@ export class ReplayIdTranslator {
   readonly #actual = new Map<unknown, unknown>();
   readonly #recorded = new Map<unknown, unknown>();
 
-  /** Compares a step's recorded and replayed results. Values that differ at the same path become aliases. */
+  /**
+   * Compares a call's recorded and replayed results. Where they differ at the same JSON path, the recorded
+   * value is mapped to the replayed value.
+   */
   learn(recorded: unknown, actual: unknown): void {
     const byPath = new Map(jsonLeavesOf(actual).map(({ path, value }) => [path.join(), value]));
     const present = new Set(byPath.values());

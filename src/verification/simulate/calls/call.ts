@@ -10,7 +10,9 @@ export interface Caller {
   readonly token?: string | undefined;
   readonly cookies?: Readonly<Record<string, string>> | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** The user, for a service that trusts its gateway. */
+  /**
+   * The authenticated user to send with the call, for a service that trusts its gateway to identify users.
+   */
   readonly user?: { readonly id: string | number } | undefined;
 }
 
@@ -45,10 +47,14 @@ export interface CallableOperation {
   /** Whether this is a pseudo-operation that moves the clock, so that delayed work becomes due. */
   readonly isTimer?: boolean | undefined;
   /**
-   * Whether this pseudo-operation moves the wall clocks, which only a restart of the whole system can undo.
+   * Whether this pseudo-operation advances the wall clocks, which only a restart of the whole simulated
+   * system can undo.
    */
   readonly movesClock?: boolean | undefined;
-  /** Whether this is a workload's action other than a call. No faults are injected into it. */
+  /**
+   * Whether this is a workload action other than a service call, such as a direct database write. No faults
+   * are injected into it.
+   */
   readonly isPreparation?: boolean | undefined;
   /** Runs in the client's simulated process. A rejection counts as a reply with status 0. */
   send(call: SimulatedCall, destination: CallDestination): Promise<CallReply>;
@@ -93,8 +99,9 @@ export interface ExecutedCall {
   readonly call: SimulatedCall;
   readonly reply: CallReply;
   /**
-   * The rows that the call wrote, plus pseudo-tables: `outside` for the bodies of its outside requests,
-   * `secrets` for the secrets in those and in mails, and `issued` for the responses of outside APIs.
+   * The rows that the call wrote, plus pseudo-tables: `outside` for the bodies of its requests to external
+   * APIs, `secrets` for the secrets in those bodies and in emails, and `issued` for the responses of external
+   * APIs.
    */
   readonly written: RowsByTable;
 }
@@ -116,8 +123,8 @@ export interface CallGenerationContext {
 export interface SimulatedCallSource {
   readonly operations: readonly CallableOperation[];
   /**
-   * Whether the calls are a fixed sequence. The first proposed call is then the next step, and the others
-   * race with it.
+   * Whether the calls are a fixed sequence. If so, the first proposed call is the next step, and the other
+   * proposed calls are raced against it.
    */
   readonly isScript: boolean;
   /** Reports a server error as a warning if it also happens without faults. */

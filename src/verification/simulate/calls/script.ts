@@ -2,7 +2,7 @@ import type { RowsByTable } from '../tables/store.ts';
 import { ReplayIdTranslator } from './aliases.ts';
 import type { CallReply, SimulatedCall, SimulatedCallSource } from './call.ts';
 
-/** How many earlier and later calls of a script are raced against its next call. */
+/** How many earlier and later calls of a recorded sequence are raced against its next call. */
 const neighbours = 3;
 
 export interface RecordedCall {

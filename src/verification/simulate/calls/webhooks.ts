@@ -9,7 +9,7 @@ const webhookWord = /^(webhook|hook|callback|ipn)$/;
  */
 export const webhookEventIdPattern = /^((event|delivery|notification)_?)?id$/i;
 
-/** Whether the operation's name suggests that it is a webhook, called by an outside provider. */
+/** Whether the operation's name suggests that it is a webhook, called by an external provider. */
 export function isWebhook(operation: CallableOperation): boolean {
   const { name, method, path = '' } = operation as Partial<DescribedOperation>;
   return (

@@ -24,7 +24,7 @@ interface HttpInput {
 
 const done: CallReply = { status: 200 };
 
-/** Notes what a workload does, so that the explorer can repeat it call by call. */
+/** Records a workload's actions, so that the explorer can replay them call by call. */
 export class WorkloadRecorder {
   readonly #run: SimulationRun;
   readonly #calls: Promise<RecordedCall>[] = [];
@@ -148,7 +148,7 @@ export class WorkloadRecorder {
     );
   }
 
-  /** Notes the rows that the workload writes itself. */
+  /** Returns a Kysely plugin that records the workload's direct database writes. */
   #plugin(service: string): KyselyPlugin {
     const executor = this.#run.databases.get(service).getExecutor();
     return {

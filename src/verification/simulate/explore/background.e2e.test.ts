@@ -18,7 +18,7 @@ const externals = {
   'https://forge.example.com': () => Response.json({ id: crypto.randomUUID() }),
 };
 
-/** Resolves to the summary or to the failure, which both have the exploration. */
+/** Resolves to the simulation's summary or to its failure. Both have the `exploration` property. */
 const explore = (service, options) =>
   simulate({ services: [service], seeds: 0, reportFolder, externals, faults: ['pause'], ...options }).catch(
     (error) => (error.exploration ? error : Promise.reject(error)),

@@ -19,7 +19,7 @@ interface Parts {
   isOver(): boolean;
 }
 
-/** Chooses the checks of one state that race jobs and the application's timers. */
+/** Chooses, for one system state, the checks for races that involve jobs or the application's timers. */
 export class BackgroundRaceCheckSelector {
   readonly #parts: Parts;
   readonly #stateFor: (...calls: SimulatedCall[]) => ExploredSystemState;
@@ -29,7 +29,10 @@ export class BackgroundRaceCheckSelector {
     this.#stateFor = stateFor;
   }
 
-  /** Lets an application's timer expire in a second instance, after the first and at its points. */
+  /**
+   * Fires an application timer in two instances: first in sequence, and then with the second instance running
+   * while the first is paused at each of its interleaving points.
+   */
   async raceInstances({ call: held, alone }: CandidateCall): Promise<void> {
     const { coverage, findings, isOver } = this.#parts;
     const other = secondInstanceTimerPseudoCall(held);
@@ -45,7 +48,10 @@ export class BackgroundRaceCheckSelector {
     }
   }
 
-  /** Goes back one step, and makes the calls of this state before the jobs of that step have ended. */
+  /**
+   * Replays the previous call, and sends each candidate call before the jobs that the previous call enqueued
+   * have finished.
+   */
   async overtakeJobs(previous: ExecutedCall, candidates: readonly CandidateCall[]): Promise<void> {
     const { coverage, findings, budget } = this.#parts;
     const { name, isTimer } = previous.call.operation;

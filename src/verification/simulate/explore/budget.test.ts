@@ -3,7 +3,7 @@ import { ExplorationBudget } from './budget.ts';
 
 const operations = [{ method: 'POST' }, { method: 'PUT' }, { method: 'GET' }];
 
-/** Lets one operation spend for as long as it may, up to a hundred rounds. */
+/** Runs one operation's checks until their budget is exhausted, up to a hundred times. */
 async function spendGreedily(isScript) {
   const spending = { trials: 0, starts: 0, work: 0 };
   const budget = new ExplorationBudget(spending, { operations, isScript });

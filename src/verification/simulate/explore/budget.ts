@@ -9,7 +9,7 @@ type Spending = Pick<ExplorationSessionProvider, 'trials' | 'starts' | 'work'>;
  * result does not depend on the machine. A fixed sequence of calls is always explored to its end.
  */
 export class ExplorationBudget {
-  /** The operations whose checks have used up their share of the work. */
+  /** The operations whose checks have used up their share of the exploration budget. */
   readonly exhausted = new Set<string>();
   readonly #spending: Spending;
   readonly #trialsMax: number;
@@ -36,8 +36,8 @@ export class ExplorationBudget {
   }
 
   /**
-   * Runs an operation's checks, unless they have used up their share of the budget. Without shares, the first
-   * operations of a large system would leave nothing for the later ones.
+   * Runs an operation's checks, unless they have used up their share of the budget. Without per-operation
+   * shares, the first operations of a large system would leave no budget for later operations.
    */
   async spendOn(operation: string, checks: () => Promise<void>): Promise<void> {
     const spent = this.#shares.get(operation) ?? 0;

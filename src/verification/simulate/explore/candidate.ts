@@ -38,7 +38,7 @@ export function candidateCallOf(call: SimulatedCall, alone: TrialObservation): C
 export const isClockAdvancingCall = ({ operation }: SimulatedCall): boolean =>
   operation.movesClock === true;
 
-/** Returns the application's tables and outside hosts that these fault points touch. */
+/** Returns the application's tables and the external hosts that these fault points touch. */
 export const tablesAtFaultPoints = (points: readonly VisitedFaultPoint[]): Set<string> =>
   new Set(points.flatMap(({ tables }) => tables.filter((table) => !isPlatformTable(table))));
 
@@ -68,9 +68,9 @@ export function interleavingPointsOf({ points }: TrialObservation): VisitedFault
 }
 
 /**
- * Whether the second call can interfere with the first at one of its interleaving points. That requires that
- * the first has written by then, or has read what the second writes. Interleaving at any other point is
- * equivalent to running the second call first.
+ * Whether the second call can interfere with the first at one of the first call's interleaving points. That
+ * requires that the first call has written by then, or has read data that the second call writes.
+ * Interleaving at any other point is equivalent to running the second call first.
  */
 export function canCallsInterfere({ alone }: CandidateCall, second: CandidateCall): boolean {
   const written = tablesAtFaultPoints(second.alone.points.filter(({ kind }) => kind !== 'read'));
@@ -84,8 +84,8 @@ export function canCallsInterfere({ alone }: CandidateCall, second: CandidateCal
 }
 
 /**
- * Returns the fault points at which consumers start: those just before each service's first write after the
- * call has published an event.
+ * Returns the fault points at which event consumers start: the points just before each service's first write
+ * after the call has published an event.
  */
 export function consumerStartFaultPoints({ points }: TrialObservation): VisitedFaultPoint[] {
   const publishing = points.findIndex(

@@ -3,8 +3,9 @@ import { limits } from './limits.ts';
 import type { TrialObservation } from './observation.ts';
 
 /**
- * The data that a handler is likely to branch on. Calls that run the same statements may still differ in
- * it: one for a free plan and one for a paid plan, or one far below a quota and one just below it.
+ * The data that a handler is likely to branch on. Calls that run the same statements may still differ in this
+ * data: for example, a call for a free plan and a call for a paid plan, or a call far below a quota and a
+ * call just below it.
  */
 export interface HandlerBranchInputs {
   /** The states, roles and kinds in the rows that the call read or wrote, such as `status=paid`. */

@@ -10,8 +10,8 @@ export interface TrialComparisonOptions {
 }
 
 /**
- * A row that was added (`+`) or removed (`-`), or an outside request (`>`), without the values that vary
- * between runs.
+ * A row that was added (`+`) or removed (`-`), or a request to an external API (`>`), without the values that
+ * vary between runs.
  */
 export interface ObservedChange {
   readonly sign: '+' | '-' | '>';
@@ -184,7 +184,10 @@ export function observationSummaryOf({ replies, added, removed, outside }: Trial
   return `${replies.map(replyOutcomeOf)} ${growth.sort()} ${outside.length}`;
 }
 
-/** Reads a timestamp, or seconds or milliseconds since 1970 that are within years of the run. */
+/**
+ * Parses a timestamp. A number is read as Unix time in seconds or milliseconds, provided that it is within
+ * some years of the simulated time.
+ */
 export function parseTimestamp(value: unknown): number | undefined {
   if (typeof value === 'string') {
     const [, day, time] =

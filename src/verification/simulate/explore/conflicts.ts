@@ -14,7 +14,7 @@ export const sharedIdentifierFieldsOf = (overlap: string): string[] =>
 export function mayConflict(first: CandidateCall, second: CandidateCall): boolean {
   const { isTimer, method } = second.call.operation;
   if ((first.call.operation.isTimer && isTimer) || isDeadlineExpiryCall(second.call)) return false;
-  // Such a timer skips time, and no call lasts that long.
+  // Firing an application timer skips time, and no call lasts long enough to overlap that skip.
   if (isApplicationTimer(second.call)) return false;
   if (!second.isWriter && (method === 'GET' || describeSharedCallInputs(first.call, second.call) === ''))
     return false;

@@ -15,7 +15,10 @@ export class ExplorationCoverage {
   readonly outcomes: OutcomeCounts = {};
   readonly pairs = new Set<string>();
   readonly points = new Set<string>();
-  /** The operations whose result depends on an instance's memory, so that each trial needs a fresh start. */
+  /**
+   * The operations whose result depends on an instance's in-memory state, so that the system must be
+   * restarted for each trial.
+   */
   readonly usesMemory = new Set<string>();
   /** The operations that appear to use a cache, because they read less when they are called again. */
   readonly cachedReads = new Set<string>();
@@ -105,8 +108,8 @@ export class ExplorationCoverage {
   }
 
   /**
-   * Returns an operation's most common refusal. Every random walk (a sequence of generated calls) begins
-   * signed out, so 401 is returned only if there was no other refusal.
+   * Returns an operation's most common error response. Every random walk (a sequence of generated calls)
+   * begins signed out, so 401 is returned only if there was no other error.
    */
   #commonestRefusalOf(operation: string): string | undefined {
     const counts = Object.entries(this.outcomes[operation] ?? {});

@@ -87,8 +87,8 @@ export class ExplorationCheckSelector {
     const first = candidateCallOf(call, await this.#stateFor(call).serial(call));
     coverage.noteCall(first);
     if (first.alone.replies.some(isReplyOutcomeUnknown) || first.alone.unfinished.length > 0) {
-      // Skip the check for a call that passes a deadline, because a schedule may need longer than a trial to
-      // catch up with the skipped days.
+      // Skip the check for a pseudo-call that advances the clock past a deadline, because a scheduled job may
+      // need longer than a trial to catch up with the skipped days.
       if (!isDeadlineExpiryCall(call)) await this.#run(noServerErrorCheck(call), call);
       return undefined;
     }
@@ -124,8 +124,9 @@ export class ExplorationCheckSelector {
       }
     }
 
-    // Faults are injected only once for each behaviour, so they are exempt from the operation's budget.
-    // No fault is injected into an application's timer, because no trial shows which later expiry recovers.
+    // Faults are injected only once for each distinct execution path, so they are exempt from the operation's
+    // budget. No fault is injected into an application timer, because recovery may happen at any later firing
+    // of the timer, which a trial does not observe.
     for (const candidate of unseen.filter(({ call }) => !isApplicationTimer(call)))
       await this.#interrupt(candidate);
 
@@ -176,8 +177,8 @@ export class ExplorationCheckSelector {
 
   async #stall({ call, alone }: CandidateCall): Promise<void> {
     const gaps = this.#allows('pause') ? interleavingPointsOf(alone) : [];
-    // Outside requests are not stalled, because a slow outside API may legitimately trigger the application's
-    // own timeout.
+    // Requests to external APIs are not stalled, because a slow external API may legitimately trigger the
+    // application's own timeout.
     for (const point of gaps.filter(({ kind }) => kind !== 'request')) {
       this.#coverage.notePoint(call, point);
       if (await this.#run(stalledCallCheck(call, point), call)) return;
@@ -213,7 +214,8 @@ export class ExplorationCheckSelector {
     if (!coverage.isDue(`instances ${writer.behaviour} ${behaviour} ${shared} ${call === writer.call}`, 2))
       return;
 
-    // Restoring tables does not reset caches, so waiting for an expiry is useful only after a fresh start.
+    // Restoring tables does not reset caches, so waiting for a cache entry to expire is useful only after a
+    // restart of the system.
     const { longTrials } = this.#restored;
     const agree = crossInstanceConsistencyCheck(call, writer.call);
     const state = this.#stateFor(call, writer.call);
@@ -241,8 +243,8 @@ export class ExplorationCheckSelector {
       return;
     }
 
-    // Count this as an invalidation only if the earlier reads succeeded. An error response was never cached,
-    // so it needed none.
+    // Count this as a cache invalidation only if the earlier reads succeeded. An error response was never
+    // cached, so there was nothing to invalidate.
     if (around.replies.slice(0, 2).every(isSuccessReply)) invalidatedReads.add(name);
     const point = (await fresh.serial(read)).points.findLast(({ kind }) => kind === 'read');
     if (point) await findings.run(cacheRaceCheck(read, change, point), fresh);
@@ -304,8 +306,8 @@ export class ExplorationCheckSelector {
     const isPromising = second.isWriter && canCallsInterfere(first, second);
     const samples = isPromising && !isCostly ? limits.pairSamples : 1;
 
-    // Distinguish pairs by their circumstances too, because a race may show only in one state of a row, or
-    // when one more call would exhaust a quota.
+    // Also distinguish pairs by the data that their handlers may branch on, because a race may show only in
+    // one state of a row, or when one more call would exhaust a quota.
     const labels = [...first.labels, ...second.labels.map((label) => `other ${label}`), this.#era];
     const amounts = isCostly ? '' : `${first.amounts} ${second.amounts}`;
     const isUnusual =
@@ -339,13 +341,16 @@ export class ExplorationCheckSelector {
     return isDue || isDueForLabel ? { key, commutes } : undefined;
   }
 
-  /** A key for the deadlines that have passed. Handlers branch on them, but the rows do not show them. */
+  /**
+   * A key that identifies which deadlines have passed. Handlers branch on that, but the rows do not change
+   * when a deadline passes.
+   */
   get #era(): string {
     const passed = this.#restored.history.filter(({ call }) => isDeadlineExpiryCall(call));
     return `after ${passed.map(({ call }) => call.operation.name)}`;
   }
 
-  /** Races a call with the batch that later processes the rows that such calls write. */
+  /** Races a call with the batch job that later processes the rows that such calls write. */
   async #overlapBatch(writer: CandidateCall, batch: CandidateCall, scheduleCount: number): Promise<void> {
     for (const { key, point, check } of batchRaceChecks(writer, batch, scheduleCount)) {
       if (!this.#coverage.isDue(`batch ${writer.behaviour} ${key}`, 1)) continue;

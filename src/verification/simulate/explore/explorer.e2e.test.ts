@@ -38,7 +38,7 @@ vi.setConfig({ testTimeout: 180_000 });
 const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
 afterAll(() => rmSync(reportFolder, { recursive: true }));
 
-/** Resolves to the summary or to the failure, which both have the exploration. */
+/** Resolves to the simulation's summary or to its failure. Both have the `exploration` property. */
 const explore = (service, options = {}) =>
   simulate({ services: [service], seeds: 0, reportFolder, ...options }).catch((error) =>
     error.exploration ? error : Promise.reject(error),

@@ -39,9 +39,9 @@ export interface StateExplorerOptions {
 }
 
 /**
- * Finds bugs without an invariant, by comparing calls that get a fault or a concurrent call with the same
- * calls run alone from the same state. It walks from the initial state, one call at a time, and examines the
- * calls that are possible at each step.
+ * Finds bugs without a user-defined invariant. It runs calls with an injected fault or a concurrent call, and
+ * compares the results with those of the same calls run alone from the same state. It advances from the
+ * initial state one call at a time, and examines the calls that are possible at each step.
  */
 export class StateExplorer {
   readonly #options: StateExplorerOptions;
@@ -52,7 +52,7 @@ export class StateExplorer {
   readonly #coverage = new ExplorationCoverage();
   readonly #findings = new FindingCollector();
   readonly #frontier = new ExplorationFrontier();
-  /** The operations that have ended a process. They are not called again. */
+  /** The operations that have crashed a process. They are not called again. */
   readonly #fatal = new Set<string>();
   #isCutShort = false;
 
@@ -191,7 +191,8 @@ export class StateExplorer {
   }
 
   /**
-   * Runs one walk, either from the initial state or from a branch that the walk with this index did not take.
+   * Runs one random walk (a sequence of generated calls), either from the initial state or from a branch that
+   * the walk with this index did not take.
    */
   async #walk(index: number, branch?: UnexploredBranch): Promise<void> {
     const depth = Math.min(limits.depthBase + this.#writerCount, limits.depthMax);
@@ -340,7 +341,8 @@ function checkIgnored(
     ...tables.flatMap((table) => [table, table.replace(/^[^.]*\./, '')]),
     ...origins.flatMap((origin) => [origin, new URL(origin).host]),
   ];
-  // Redis entries are not validated, because a Redis table exists only once it has a key.
+  // `ignore` entries for Redis are not validated, because the pseudo-table of a key prefix exists only once
+  // such a key does.
   const unknown = ignored
     .filter((entry) => !entry.startsWith('redis.'))
     .find((entry) => !names.includes(entry) && !names.includes(entry.replace(/\.[^.]*$/, '')));

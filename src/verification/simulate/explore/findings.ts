@@ -6,7 +6,7 @@ import type { ExploredSystemState } from './state.ts';
 
 const idOf = ({ check, subject }: CheckViolation): string => findingId(check, subject);
 
-/** Runs checks, and keeps each distinct violation that fresh starts of the system confirm. */
+/** Runs checks, and keeps each distinct violation that can be reproduced after restarting the system. */
 export class FindingCollector {
   readonly confirmed = new Map<string, FindingEvidence>();
   /** How often each unconfirmed violation has been investigated. */
@@ -54,8 +54,8 @@ export class FindingCollector {
     if (studied === undefined) return;
     this.#doubts.add(id);
 
-    // Shrinking tries many histories, so one of them may fail by chance. Two more fresh starts confirm that
-    // the failure is reproducible.
+    // Shrinking tries many call sequences, so one of them may fail by chance. Two more runs, each after a
+    // restart of the system, confirm that the failure is reproducible.
     for (const history of new Set([await shrink(studied, repeat), state.history])) {
       if (!(await repeat(state.with({ ...studied.mode, isFresh: true }, history)))) continue;
       const careful = state.with({ isFresh: true, isCareful: true }, history);

@@ -1,7 +1,9 @@
 import type { ExecutedCall } from '../calls/call.ts';
 import type { CandidateCall } from './candidate.ts';
 
-/** A call that no walk has taken yet, with the calls that lead up to it. */
+/**
+ * A call that no random walk (sequence of generated calls) has taken yet, with the calls that lead up to it.
+ */
 export interface UnexploredBranch {
   /** The index of the walk that found this call but did not take it. */
   readonly walk: number;
@@ -23,12 +25,18 @@ export class ExplorationFrontier {
   readonly #taken = new Set<string>();
   readonly #branches = new Map<string, UnexploredBranch>();
 
-  /** Whether the call has a combination of behaviour and label that no step so far has had. */
+  /**
+   * Whether no step so far has had this call's combination of execution path and row label, such as
+   * `status=paid`.
+   */
   isNew(candidate: CandidateCall): boolean {
     return featuresOf(candidate).some((feature) => !this.#taken.has(feature));
   }
 
-  /** Records a branch, keeping the shortest call sequence to each new feature. */
+  /**
+   * Records an unexplored branch, keeping the shortest call sequence for each new combination of execution
+   * path and row label.
+   */
   offer(branch: UnexploredBranch): void {
     for (const feature of featuresOf(branch.candidate)) {
       const knownLength = this.#branches.get(feature)?.history.length ?? Infinity;
@@ -44,7 +52,7 @@ export class ExplorationFrontier {
     }
   }
 
-  /** The unexplored call, from which a later random walk can begin, that has waited longest. */
+  /** The oldest unexplored branch. A later random walk can begin from it. */
   get next(): UnexploredBranch | undefined {
     return this.#branches.values().next().value;
   }

@@ -1,6 +1,9 @@
 /** Bounds of exploration. Times are virtual. */
 export const limits = {
-  /** The budget, in trials. A fresh start of the system counts as `trialsPerStart`. */
+  /**
+   * The exploration budget, in trials (single runs of the calls under test). A restart of the system counts
+   * as `trialsPerStart` trials.
+   */
   trialsBase: 1_500,
   trialsPerOperation: 450,
   trialsPerStart: 12,
@@ -22,17 +25,20 @@ export const limits = {
   idleWalksOfSmallService: 15,
   /** After a failure, no further walk begins once there have been this many trials for each operation. */
   trialsPerOperationIfFailed: 70,
-  /** The number of calls in a walk is this, plus one for each operation that may write. */
+  /** The base number of calls in a random walk. One call is added for each operation that may write. */
   depthBase: 6,
   depthMax: 30,
   /** The number of users who sign up and sign in at the start of a walk. Walks cycle through this list. */
   usersOfWalks: [3, 2, 6, 1],
   fewUsersMax: 3,
-  /** The maximum extra steps that a walk may take beyond its depth, if each is of a new kind. */
+  /**
+   * The maximum number of extra calls that a random walk may make beyond its normal length, if each call
+   * shows behaviour not seen before.
+   */
   newStepsMax: 12,
   /**
-   * The number of calls in a walk that starts from an untaken branch, and how many such walks follow each
-   * ordinary one.
+   * The number of calls in a random walk that starts from an unexplored branch, and how many such walks
+   * follow each walk from the initial state.
    */
   branchDepth: 2,
   branchesPerWalk: 8,
@@ -40,24 +46,33 @@ export const limits = {
   entryMissesMax: 3,
   /** How often a race with a consumer is tried, because events without a key go to random partitions. */
   partitionDraws: 4,
-  /** How many pairs of cached reads of one kind are checked for a shared entry. */
+  /** How many pairs of similar cached reads are checked for wrongly sharing a cache entry. */
   cacheKeySamples: 4,
   /** How often a walk may repeat one operation to reach a quota. */
   burstMax: 12,
-  /** The repetition ends after this many steps at which no call came closer to a quota. */
+  /**
+   * A random walk stops repeating an operation after this many steps at which no call came closer to a quota.
+   */
   burstMissesMax: 2,
-  /** How many rows of a read are searched for states and amounts. */
+  /**
+   * How many rows of a query result are searched for values that a handler may branch on, such as statuses
+   * and amounts.
+   */
   rowsPerReadMax: 8,
   /** How many pairs of calls of the same kind are run in both orders, to see if they behave differently. */
   pairSamples: 4,
   /**
-   * How many more pairs are run, each in different circumstances, if one call can interfere with the other.
+   * How many more pairs of calls are run if one call can interfere with the other. Each pair must differ in
+   * the data that the handlers may branch on.
    */
   circumstanceSamples: 60,
-  /** A read or a sign-in whose tables the last step has not changed is tried at one step in this many. */
+  /**
+   * If the last step did not change the tables of a read or a sign-in, that call is tried only once in this
+   * many steps.
+   */
   unaffectedCallPeriod: 4,
   pointsPerCallMax: 40,
-  /** At how many of their points the jobs of a call are held while the next call runs. */
+  /** The maximum number of fault points at which a call's jobs are paused while the next call runs. */
   pointsPerJobMax: 10,
   /** How many calls of one kind are tried while the jobs of one operation are pending. */
   followUpSamples: 2,
@@ -86,7 +101,7 @@ export const limits = {
   settleMsMax: 60_000,
   callMsMax: 40_000,
   /**
-   * How long a paused call waits for the concurrent one, which may be blocked on a lock that the paused call
+   * How long a paused call waits for the concurrent call, which may be blocked on a lock that the paused call
    * holds.
    */
   blockedMs: 400,

@@ -6,7 +6,10 @@ import type { FaultPoint } from '../points.ts';
 import type { RowsByTable, TableRow } from '../tables/store.ts';
 import type { RunLogEvent } from '../world.ts';
 
-/** A fault point that a trial passed. Its label and visit count identify the same point in another trial. */
+/**
+ * A fault injection point that a trial passed. Its label and visit count identify the same point in another
+ * trial.
+ */
 export interface VisitedFaultPoint extends FaultPoint {
   readonly label: string;
   readonly visit: number;
@@ -15,7 +18,7 @@ export interface VisitedFaultPoint extends FaultPoint {
   readonly job: string | undefined;
   /** How many calls the trial had sent by then. */
   readonly callCount: number;
-  /** Whether other work was being held at the time. */
+  /** Whether a call or job was paused by the explorer at the time. */
   readonly isDuringHold: boolean;
 }
 
@@ -49,11 +52,17 @@ export interface TrialObservation {
    */
   readonly timers: readonly string[];
   readonly durationMs: number;
-  /** The wall time at which the run began, plus the time that its history has skipped. */
+  /**
+   * The wall-clock time at which the run began, plus the time that its earlier calls have skipped by
+   * advancing the clocks.
+   */
   readonly epochMs: number;
   readonly hasSkippedTime: boolean;
   readonly story: readonly RunLogEvent[];
-  /** Maps the ids in the event log, which are this run's, to the recorded ids in the other fields. */
+  /**
+   * Maps the ids that this run generated, which appear in the event log, to the recorded ids that the other
+   * fields use.
+   */
   readonly aliases: ReplayIdTranslator;
 }
 

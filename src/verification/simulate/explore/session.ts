@@ -16,7 +16,7 @@ import { ExplorationTrial } from './trial.ts';
 
 export type TrialScript = (trial: ExplorationTrial) => Promise<unknown>;
 
-/** What a system has before its first call. */
+/** The state of a system before its first call. */
 export interface InitialSystemState {
   readonly given: unknown;
   readonly tables: RowsByTable;
@@ -45,12 +45,15 @@ export class ExplorationSession {
     this.#timing = timing;
   }
 
-  /** The rows after the history, with the recorded ids. */
+  /** The rows after the session's calls so far, with generated ids translated back to the recorded ids. */
   get tables(): RowsByTable {
     return this.aliases.toRecorded(this.#tables);
   }
 
-  /** The names of the deadlines in the rows after the history that are still ahead. */
+  /**
+   * Returns the names of the deadline columns, such as `expires_at`, that still hold a future time after the
+   * session's calls so far.
+   */
   readonly deadlines = (): string[] => [...deadlinesByColumn(this.run, this.#tables).keys()];
 
   async begin(recorded: InitialSystemState | undefined): Promise<InitialSystemState> {

@@ -8,7 +8,9 @@ import { ExplorationSession, type InitialSystemState, type TrialScript } from '.
 import { TimerDrivenWriteTracker } from './timing.ts';
 
 export interface TrialExecutionOptions {
-  /** Starts the system anew and replays the history, which resets memory and pending events too. */
+  /**
+   * Restarts the system and replays the earlier calls, which also resets in-memory state and pending events.
+   */
   readonly isFresh?: boolean | undefined;
   /** Makes trials wait for deferred writes, and record the source line of each fault point. */
   readonly isCareful?: boolean | undefined;
@@ -16,14 +18,17 @@ export interface TrialExecutionOptions {
   readonly isHasty?: boolean | undefined;
 }
 
-/** Provides a system in the state after any history: by restoring its tables, or else by starting anew. */
+/**
+ * Provides a system in the state after any sequence of calls, by restoring its tables or else by restarting
+ * it.
+ */
 export class ExplorationSessionProvider {
   trials = 0;
   starts = 0;
-  /** The trials that have waited for something to expire. */
+  /** The number of trials that have waited for something to expire, such as a lease or a cache entry. */
   longTrials = 0;
   readonly timing = new TimerDrivenWriteTracker();
-  /** Whether each job and stand-in has been used in a session that has been closed. */
+  /** For each job and each mock of an external API, whether any closed session has used it. */
   readonly #usage = new Map<string, boolean>();
   readonly #start: (seed: number) => Promise<SimulationRun>;
   readonly #seed: number;
@@ -41,7 +46,7 @@ export class ExplorationSessionProvider {
     return this.#current?.run;
   }
 
-  /** The simulated events so far, with an allowance for each start. */
+  /** The number of simulated events so far, plus a fixed cost for each start of the system. */
   get work(): number {
     const { run } = this;
     if (run === undefined) return this.#workOfClosed;
@@ -50,7 +55,7 @@ export class ExplorationSessionProvider {
     return this.#workOfClosed + startWork + run.world.scheduler.eventCount;
   }
 
-  /** The jobs and stand-ins that no closed session has used. */
+  /** The jobs and the mocks of external APIs that no closed session has used. */
   get unused(): string[] {
     return [...this.#usage].filter(([, isUsed]) => !isUsed).map(([name]) => name);
   }
@@ -120,7 +125,7 @@ export class ExplorationSessionProvider {
       return current;
 
     await this.close();
-    // Each session has its own seed, so that it never generates an id that the history already uses.
+    // Each session has its own seed, so that it never generates an id that the replayed calls already use.
     const run = await this.#start(crc32(`${this.#seed} ${this.starts++}`));
     const session = new ExplorationSession(run, this.timing);
     this.#current = session;

@@ -68,7 +68,7 @@ function applicationTimerCall(name: string): SimulatedCall {
   });
 }
 
-/** Returns the call that lets the same timer expire in the second instance, without moving the clocks. */
+/** Returns a pseudo-call that fires the same timer in the second instance, without advancing the clocks. */
 export function secondInstanceTimerPseudoCall({ operation: { name } }: SimulatedCall): SimulatedCall {
   return pseudoCall(`${name} in a second instance`, true, (run) => expireTimer(run, name, 1));
 }
@@ -110,7 +110,7 @@ export function deadlinesByColumn(run: SimulationRun, tables: RowsByTable): Map<
       const name = `${deadlinePrefix}${table}.${column}`;
       deadlines.set(name, latestMs);
 
-      // A timer that sends reminders acts only shortly before the deadline.
+      // Also explore a time shortly before the deadline, because a timer that sends reminders acts only then.
       const earlierMs = latestMs - limits.deadlineLeadMs;
       const hasTimers = run.applicationTimers.names.length > 0;
       if (hasTimers && earlierMs > soonMs) deadlines.set(`${name}, less an hour,`, earlierMs);
@@ -133,7 +133,10 @@ export function advanceToSchedulePseudoCall(index: number, leadMs: number): Simu
   });
 }
 
-/** Returns the call that runs the schedule after `advanceToSchedulePseudoCall` has brought it close. */
+/**
+ * Returns a pseudo-call that runs the scheduled job, after `advanceToSchedulePseudoCall` has advanced the
+ * clocks to just before its due time.
+ */
 export function runSchedulePseudoCall(index: number): SimulatedCall {
   return pseudoCall('a schedule', true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;

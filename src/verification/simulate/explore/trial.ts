@@ -106,7 +106,7 @@ export class ExplorationTrial {
     this.#isIdle = false;
   }
 
-  /** Lets the application's own cleanup run, in one instance after the other. */
+  /** Fires the application's own timers, such as cleanup tasks, in one instance after the other. */
   async #expireApplicationTimers(): Promise<void> {
     const { run } = this;
     for (const name of run.applicationTimers.names) {

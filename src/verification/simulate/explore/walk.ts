@@ -13,16 +13,22 @@ import type { ExplorationFrontier } from './frontier.ts';
 import { limits } from './limits.ts';
 import { isDeadlineExpiryCall } from './timers.ts';
 
-/** The bonus for an operation's first use in a walk, which is the use most likely to enable other calls. */
+/**
+ * The ranking bonus for an operation's first use in a random walk, which is the use most likely to enable
+ * other calls.
+ */
 const firstUseBonus = 0.5;
-/** The bonus for a kind of step that no walk has taken yet, which may lead to new states. */
+/**
+ * The ranking bonus for a call whose behaviour no random walk has covered yet, because it may lead to new
+ * states.
+ */
 const noveltyBonus = 1.5;
 const entersAccount =
   /sign.?(up|in)|log.?in|register|create.?(user|account|session)$|^POST \S*\/(users|sessions)$/i;
 
 /**
- * Returns the key under which a call is counted. A refusal that writes, such as a failed sign-in, is counted
- * apart from the operation's successes.
+ * Returns the key under which a call is counted. A rejected call that still writes, such as a failed sign-in,
+ * is counted separately from the operation's successes.
  */
 const useOf = ({ call, alone }: CandidateCall): string =>
   `${call.operation.name}${alone.replies.every(isSuccessReply) ? '' : ' refused'}`;
@@ -41,8 +47,8 @@ export interface RandomWalkOptions {
   readonly frontier: ExplorationFrontier;
   readonly random: Prng;
   /**
-   * The number of calls in the random walk, not counting new steps and those that add users or approach a
-   * quota.
+   * The number of calls in the random walk, not counting calls that show new behaviour, add users or approach
+   * a quota.
    */
   readonly depth: number;
   /** How many users sign up and sign in first. */
@@ -107,7 +113,7 @@ export class RandomWalk {
     return this.#stepsLeft <= 0 && this.#burst === undefined;
   }
 
-  /** Cancels the extra steps that the walk may take beyond its depth. */
+  /** Cancels the extra calls that the random walk may make beyond its normal length. */
   shorten(): void {
     this.#stepsLeft -= this.#newStepCount;
     this.#newStepCount = 0;
@@ -146,8 +152,8 @@ export class RandomWalk {
     this.#uses.set(useOf(candidate), this.#usesOf(candidate) + 1);
     this.#frontier.take(candidate);
 
-    // Try a burst for each label, and with both few and many users: a quota may apply to only one plan, and a
-    // seat limit needs many users.
+    // Try repeating the call for each row label, such as `plan=free`, and with both few and many users: a
+    // quota may apply to only one plan, and a seat limit needs many users.
     const mayBurst = !this.#isEntering && !call.operation.isTimer && mayHaveQuota(candidate);
     const cases = [String(this.#userCount > limits.fewUsersMax), ...labels];
     if (mayBurst && this.#coverage.isAnyDue(`burst ${behaviour}`, cases))
@@ -208,8 +214,8 @@ export class RandomWalk {
   }
 
   /**
-   * Ranks a call, lowest first. New steps and rarely used operations come early, and those that create
-   * nothing or delete come late.
+   * Ranks a call, lowest first. Calls with new behaviour and rarely used operations come early. Calls that
+   * delete, or create nothing, come late.
    */
   #costOf(candidate: CandidateCall): number {
     const { call, alone } = candidate;

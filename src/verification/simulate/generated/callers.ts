@@ -14,12 +14,12 @@ const otherPurpose = /invit|reset|forgot|verif|share/i;
 const tokenLengthMin = 8;
 
 /**
- * Users with a name but no credentials. A service that trusts its gateway accepts them, and any other sees
- * anonymous requests.
+ * Users with a name but no credentials. A service that trusts its gateway to identify users accepts them, and
+ * any other service sees anonymous requests.
  */
 const strangers: readonly Caller[] = [{ name: 'ada' }, { name: 'bob' }, { name: 'cleo' }];
 
-/** The callers that calls can be made as, the newest last. */
+/** Returns the user identities that are available for making calls, the newest last. */
 export function availableCallersOf(
   { history, given }: Pick<CallGenerationContext, 'history' | 'given'>,
   users: ScenarioSettings['users'] = [],

@@ -9,7 +9,9 @@ const rowsPerTableMax = 8;
 const factsPerValueMax = 60;
 const newEventChance = 0.7;
 
-/** A value that an earlier call had or returned, or that a row holds. */
+/**
+ * A value from an earlier call's input or response, or from a table row, that a generated input can reuse.
+ */
 export interface ReusableInputValue {
   readonly value: string | number;
   /** The words of its field's name. */
@@ -184,7 +186,8 @@ export class ReusableInputValueChooser {
     if (loginField.test(name.at(-1) ?? '') && isSignInOperation(this.#operation)) return 0.9;
     if (!isReference) return 0.5;
 
-    // An id that the service did not issue may be the caller's choice, such as that of a new order.
+    // An id that the service did not issue may have been chosen by the caller, as for a new order, so it is
+    // reused less often.
     const isIssued = this.#facts.some((other) => wasIssued(other) && other.value === fact.value);
     if (isInPath && isIssued) return 0.98;
     return isInPath || isIssued ? 0.92 : 0.6;

@@ -34,7 +34,7 @@ function withCallerExchanged(
   return undefined;
 }
 
-/** The values that stand for a user, by the place where each was seen. */
+/** Returns the values that identify a user, keyed by where each was seen. */
 function identifiersOf({ name, user }: Caller, history: readonly ExecutedCall[]): Map<string, unknown> {
   const entries = history.filter(
     ({ call, reply }) =>

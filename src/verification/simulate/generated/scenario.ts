@@ -17,12 +17,12 @@ const clients = 3;
 const callsPerClient = 5;
 const unauthenticated = 401;
 
-/** Whether a problem was accepted, so that no seed should fail for it. */
+/** Whether the scenario accepts a problem as intended behaviour, so that no seed should fail for it. */
 export type AcceptedProblemPredicate = (check: 'error' | 'background', subject: string) => boolean;
 
 /**
- * The default workload of random seeds, for a simulation without a scenario. It fails on a server error that
- * no injected fault explains.
+ * The default workload of the randomized runs, for a simulation without a scenario. It fails on a server
+ * error that no injected fault explains.
  */
 export function generatedWorkload(
   source: SimulatedCallSource,
@@ -77,7 +77,7 @@ export function generatedWorkload(
 
 /**
  * Whether no injected fault explains a server error. A fault explains a 503 or a 504, but a 500 only if a
- * handler passes on the failure of an outside API.
+ * handler propagates the failure of an external API.
  */
 function isUnexplained({ status, reason }: CallReply, { world, externals }: SimulationRun): boolean {
   if (status < 500) return false;

@@ -74,7 +74,7 @@ export function generateValue(root: JsonSchema, options: GenerateValueOptions): 
   return generate(root, [], 0);
 }
 
-/** Returns the copies of a value that have another choice in one field that is an enum or a boolean. */
+/** Returns variants of a value, each of which differs from it in one enum or boolean field. */
 export function enumVariantsOf(root: JsonSchema, value: unknown, given: JsonSchema = root): unknown[] {
   return schemaAlternativesOf(given, root).flatMap((schema) => {
     if (!isRecord(value)) {

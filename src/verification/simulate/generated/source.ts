@@ -27,8 +27,8 @@ const variedReadChance = 0.3;
 /** How many variants of a call, with other enum and boolean values, are tried at one step. */
 const choicesPerStep = 3;
 /**
- * If there are public operations, one random walk (a sequence of generated calls) in this many calls the
- * internal operations.
+ * If there are public operations, internal operations are called only in every nth random walk (sequence of
+ * generated calls), where n is this number.
  */
 const internalWalkPeriod = 3;
 
@@ -89,7 +89,10 @@ export class GeneratedCallSource implements SimulatedCallSource {
     return !this.hasCredentials(situation) && !guarded.some(({ name }) => situation.hasSucceeded(name));
   }
 
-  /** The calls of an operation besides `first`: those that compete with it, and those with other inputs. */
+  /**
+   * Returns further calls of an operation besides `first`: calls that compete with it, and calls with other
+   * inputs.
+   */
   async #furtherCalls(
     first: SimulatedCall | undefined,
     operation: DescribedOperation,
@@ -113,7 +116,8 @@ export class GeneratedCallSource implements SimulatedCallSource {
     else if (first !== undefined) calls.push(...(await this.#probes(first, operation, situation)));
     if (random.chance(0.15)) calls.push(await this.generate(operation, situation, true, facts));
 
-    // Repeating a call reaches quotas, and repeating an earlier one shows what has changed since.
+    // Repeating the last call can exhaust a quota, and repeating an earlier call shows what has changed
+    // since.
     const step = history.findLast(({ call }) => call.operation === operation);
     const earlier = step && { ...step.call, isMirror: undefined };
     const isLatest = step === history.at(-1);
@@ -150,9 +154,9 @@ export class GeneratedCallSource implements SimulatedCallSource {
   }
 
   /**
-   * Returns the operations for a walk. Internal and public ones get separate walks, because a direct call of
-   * an internal operation can break what its usual caller relies on. A service that runs alone has no such
-   * caller.
+   * Returns the operations for a random walk. Internal and public operations get separate walks, because a
+   * direct call of an internal operation can break what its usual caller relies on. A service that is
+   * simulated alone has no such caller.
    */
   operationsOf(walk: number): readonly DescribedOperation[] {
     const isLone = new Set(this.operations.map(({ service }) => service)).size === 1;
@@ -257,7 +261,10 @@ export class GeneratedCallSource implements SimulatedCallSource {
   }
 }
 
-/** Returns copies of a call with other choices, each of which may take another path through its handler. */
+/**
+ * Returns copies of a call with other enum and boolean values, each of which may take another path through
+ * its handler.
+ */
 async function withOtherChoices(
   call: SimulatedCall,
   operation: DescribedOperation,

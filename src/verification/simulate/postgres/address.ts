@@ -1,4 +1,7 @@
-/** Where simulated processes find PostgreSQL. Each database name stands for a database of the simulation. */
+/**
+ * Returns the PostgreSQL URL that simulated processes connect to. Each database name maps to one of the
+ * simulation's databases.
+ */
 export const simulatedDatabaseUrl = (name: string): string =>
   `postgres://holdfast@postgres.simulated:5432/${name}`;
 

@@ -86,7 +86,7 @@ export class PostgresBackendConnection {
       );
   }
 
-  /** Ends the transaction and the session's locks, and forgets its settings. */
+  /** Ends the transaction, releases the session's locks, and resets its settings. */
   async reset(): Promise<void> {
     await Promise.all([
       this.status === transactionStatus.idle ? undefined : this.command('ROLLBACK'),

@@ -26,8 +26,9 @@ function deepOutlineOf(sql: string): string {
 }
 
 /**
- * Returns what may run in place of a program's statement. Throws `SimulationEscapeError` if the statement
- * would act outside its database, which it may do only within a private server.
+ * Returns the SQL that is safe to run in place of a program's statement. Throws `SimulationEscapeError` if
+ * the statement would act outside its database, which is allowed only on a server that the simulation started
+ * itself.
  */
 export function sandboxSqlStatement(sql: string, isPrivateServer: boolean): string {
   const outline = deepOutlineOf(sql);

@@ -79,7 +79,10 @@ export class RealPostgresDatabases {
     this.#databases.get(backend.database)?.idle.push(backend);
   }
 
-  /** Resolves to the backends that `pid` waits for; none if it does not wait. */
+  /**
+   * Resolves to the process ids of the backends that block `pid`. The list is empty if `pid` is not waiting
+   * for a lock.
+   */
   async blockersOf(pid: number): Promise<number[]> {
     const { rows } = await this.#admin.query('SELECT pg_blocking_pids($1) AS pids', [pid]);
     return rows[0].pids;

@@ -2,7 +2,10 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 
 const tooManyConnections = '53300';
 
-/** The real server has refused the simulation. This does not indicate a bug in the services. */
+/**
+ * The real server has rejected a connection or command of the simulation. This does not indicate a bug in the
+ * services.
+ */
 export class ServerUnusableError extends HoldfastError {
   /** Whether the server refused because it has no free connection. */
   readonly isFull: boolean;

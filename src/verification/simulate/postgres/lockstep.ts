@@ -10,8 +10,8 @@ import { readStartupPacket, startupResponse } from './startup.ts';
 const tlsAccepted = 'S';
 
 /**
- * A real PostgreSQL server inside the simulation. Each simulated connection is a real one, and one statement
- * runs at a time, in the seed's order, while virtual time stands still.
+ * A real PostgreSQL server inside the simulation. Each simulated connection is backed by a real connection.
+ * One statement runs at a time, in the order that the seed determines, while virtual time stands still.
  */
 export class LockstepPostgres {
   readonly databases: RealPostgresDatabases;

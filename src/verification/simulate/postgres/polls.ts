@@ -1,9 +1,12 @@
 import type { PostgresWireStatement } from './statement.ts';
 import type { PostgresMessage } from './wire.ts';
 
-/** Caches the responses to the polls of idle services. A poll reaches the server again after a change. */
+/**
+ * Caches the responses to the polling queries of idle services. After any data change, such a query is sent
+ * to the server again.
+ */
 export class IdlePollResponseCache {
-  /** Responses to health checks. They are cached for good, because no run depends on their content. */
+  /** Responses to health checks. They are cached permanently, because no run depends on their content. */
   readonly #healthChecks = new Map<string, PostgresMessage[]>();
   readonly #polls = new Map<string, PostgresMessage[]>();
 

@@ -59,7 +59,9 @@ export class StatementRunner {
     return 'blocked';
   }
 
-  /** Runs a blocked statement so that it really waits, while `observe` looks at what it waits for. */
+  /**
+   * Runs a blocked statement without the lock timeout, so that `observe` can query which backends block it.
+   */
   async findBlockers(statement: PostgresWireStatement, observe: FindBlockingBackends): Promise<number[]> {
     const { backend } = this;
     // Outside a transaction the session holds no lock, so it cannot be part of a deadlock and its blockers

@@ -138,7 +138,10 @@ export class PostgresSession {
     return true;
   }
 
-  /** Runs `work` as an event of its own, unless the current statement has ended by then. */
+  /**
+   * Schedules `work` as a separate simulation event. It is skipped if the current statement has ended by
+   * then.
+   */
   #later(delayMs: number, work: () => Promise<void>): void {
     const endedCount = this.#endedCount;
     this.#world.scheduler.after(delayMs, () => {
@@ -210,8 +213,8 @@ export class PostgresSession {
     const mayHaveNotified = this.#isIdle && statement.executions.some(({ command }) => !command.isPoll);
     if (mayHaveNotified) await this.#lockstep.deliverNotifications(this.database);
 
-    // Locks are released by a commit, a rollback or an advisory unlock. A statement that fails needs no
-    // case of its own, because a rollback has to follow it.
+    // Locks are released by a commit, a rollback or an advisory unlock. A failed statement needs no special
+    // handling, because a rollback has to follow it.
     const mayHaveEndedTransaction = statement.isControl && !wasIdle;
     const mayHaveUnlocked = statement.sql.includes('advisory_unlock');
     if (mayHaveEndedTransaction || mayHaveUnlocked) this.#lockstep.wake(this.database);

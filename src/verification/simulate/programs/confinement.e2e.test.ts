@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { sandboxSqlStatement } from '../postgres/confinement.ts';
 import { httpServerSourceFromBody, simulateResponses, temporaryProject } from './testing/project.ts';
 
-/** A project whose `.env` names decoys in place of a team's real servers. */
+/** A project whose `.env` points to decoy servers, which represent a team's real servers. */
 async function withDecoys(files) {
   const folder = temporaryProject(files);
   const connections = [];

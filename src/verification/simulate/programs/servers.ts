@@ -24,7 +24,7 @@ export interface SimulatedServersState {
 
 /** PostgreSQL, Redis and SMTP, for all runs of one simulation. Redis starts when it is first used. */
 export class SimulatedServers {
-  /** A warning for each external host that a program could not reach. */
+  /** A warning for each external host that a program could not reach, keyed by host. */
   readonly refusals = new Map<string, string>();
   readonly #plan: SimulationPlan;
   #privatePostgres: StartedServer | undefined;
@@ -64,8 +64,8 @@ export class SimulatedServers {
     this.#redis = redis;
     await postgres?.restore();
 
-    // With OpenAPI every operation is called. One that needs an unreachable external API only causes a
-    // warning, so that the others still run.
+    // With OpenAPI every operation is called. An operation that needs an unreachable external API only causes
+    // a warning, so that the other operations still run.
     if (Array.isArray(this.#plan.calls)) {
       world.universe.network.onRefusal = (host, text) =>
         this.refusals.set(host, this.refusals.get(host) ?? text);

@@ -118,7 +118,10 @@ class StandaloneInstance {
     await new Promise<void>((listed) => process.run(() => this.#announce(process, listed)));
   }
 
-  /** Waits until the program listens and has gone quiet, since it may listen before its database is ready. */
+  /**
+   * Waits until the program listens and has stopped sending network traffic, since it may listen before its
+   * database is ready.
+   */
   async #untilReady(process: VirtualProcess): Promise<void> {
     const startMs = this.#world.nowMs;
     for (let elapsedMs = 0; elapsedMs < limits.startMsMax; elapsedMs = this.#world.nowMs - startMs) {
@@ -130,7 +133,7 @@ class StandaloneInstance {
     }
   }
 
-  /** Lets Holdfast's services and gateway find the instance. */
+  /** Registers the instance with service discovery, so that Holdfast's services and gateway can find it. */
   #announce(process: VirtualProcess, onListed: () => void): void {
     const { service, instance: id, port, env } = this.#program;
     const host = nodeHost({ faultsAllowed: false });

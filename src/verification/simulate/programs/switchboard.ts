@@ -13,7 +13,10 @@ import { limits } from './limits.ts';
 
 type Protocol = 'postgres' | 'redis' | 'smtp';
 
-/** Serves a connection. `refuse` fails the run, naming the line that connected and what to do instead. */
+/**
+ * Serves a connection. `refuse` fails the run with an error that gives the source line that opened the
+ * connection, and what to do instead.
+ */
 export type ConnectionHandler = (endpoint: VirtualEndpoint, refuse: (instead: string) => void) => void;
 
 const usualPorts: Readonly<Record<number, Protocol>> = {
@@ -81,8 +84,8 @@ function detect(endpoint: VirtualEndpoint, done: (protocol: Protocol | undefined
   endpoint.attach({ data, end() {}, reset() {} });
   endpoint.resume();
 
-  // SMTP clients wait for the server to speak first, but so do those of MySQL and others. So a silent client
-  // counts as SMTP only if a mail setting in its environment names this port.
+  // SMTP clients wait for the server to send first, but so do the clients of MySQL and some other protocols.
+  // So a client that sends nothing counts as SMTP only if a mail setting in its environment names this port.
   const client = endpoint.peer.process;
   const isMailPort = (): boolean =>
     Object.entries(client.env).some(

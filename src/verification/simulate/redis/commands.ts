@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { okReply, type RedisCommand } from './wire.ts';
 
-/** Commands that would reach other servers or files, or make the server act outside the seed's order. */
+/**
+ * Commands that are rejected because they would reach other servers or files, or make the server act in an
+ * order that the seed does not control.
+ */
 const refused = new RegExp(
   '^(MIGRATE|REPLICAOF|SLAVEOF|FAILOVER|P?SYNC|SHUTDOWN|MONITOR|DEBUG|MODULE|(BG)?SAVE|BGREWRITEAOF|FCALL|' +
     'ACL SETUSER|CLIENT (PAUSE|REPLY|KILL|TRACKING)|CONFIG SET (?!notify-keyspace-events \\S*$))',

@@ -17,7 +17,10 @@ export class SimulatedRedis {
   #changeCount = '';
   #nextDeadlineMs = Number.POSITIVE_INFINITY;
 
-  /** `socketPath` starts the server if it is not running yet. */
+  /**
+   * The `socketPath` callback returns the server's socket path, and starts the server if it is not running
+   * yet.
+   */
   constructor(world: SimulationRunContext, socketPath: () => Promise<string>) {
     this.#world = world;
     this.#socketPath = socketPath;

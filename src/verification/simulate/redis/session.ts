@@ -23,7 +23,7 @@ export class RedisSession {
   readonly #redis: SimulatedRedis;
   readonly #world: SimulationRunContext;
   readonly #endpoint: VirtualEndpoint;
-  /** The client's unanswered commands. The first is running or parked. */
+  /** The client's unanswered commands. The first is running, or is a blocking command that waits for data. */
   readonly #commands: string[][] = [];
   #connection: RedisConnection | undefined;
   /** The commands since MULTI. */
@@ -60,7 +60,10 @@ export class RedisSession {
     await this.#connection?.close();
   }
 
-  /** Schedules another try of the parked command, which is skipped if the command has ended by then. */
+  /**
+   * Schedules a retry of the blocking command that is waiting for data. The retry is skipped if the command
+   * has ended by then.
+   */
   retry(atMs = this.#world.nowMs): void {
     if (this.#parkedUntilMs === undefined) return;
 
@@ -109,7 +112,7 @@ export class RedisSession {
     else void held.then(respond);
   }
 
-  /** Resolves to undefined if the command is parked. */
+  /** Runs a command. Resolves to undefined if it is a blocking command that has to wait for data. */
   async #run(connection: RedisConnection, given: string[]): Promise<string | undefined> {
     const interpreted = interpretCommand(given, this.#redis.scripts);
     if (typeof interpreted === 'string') return interpreted;

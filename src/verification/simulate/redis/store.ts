@@ -92,7 +92,7 @@ export class SnapshottableRedisStore implements SnapshottableStore, BackgroundWo
     return [...new Set(queues)].map((queue) => `A job of the queue ${queue} has not finished.`);
   }
 
-  /** Returns no timers, because BullMQ jobs that are due later than `soonMs` are not explored. */
+  /** Returns an empty list, because BullMQ jobs that are due later than `soonMs` are not explored. */
   async timers(): Promise<string[]> {
     return [];
   }

@@ -162,7 +162,10 @@ const stopExplanations: Record<ExplorationStopReason, string> = {
   time: 'its time ran out. Raise --budget to look further.',
 };
 
-/** `seedOutcomes` are those of the random seeds that followed, which may have got further. */
+/**
+ * Returns the exploration's warnings. `seedOutcomes` holds the call outcomes of the randomized runs that
+ * followed, in which more operations may have succeeded.
+ */
 export function explorationWarningsOf(
   { findings, unreached, notes, stopReason }: Exploration,
   seedOutcomes: OutcomeCounts = {},

@@ -13,7 +13,7 @@ import { renderSeedFailureHtml, writeHtmlReport } from './page.ts';
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
   readonly seed: number;
-  /** The faults that the failure was reduced to. */
+  /** The minimized set of injected faults that still causes the failure. */
   readonly faults: readonly string[];
   /** The file with the sequence diagram, unless it could not be written. */
   readonly page: string | undefined;
@@ -71,8 +71,8 @@ export function reportFailure(
 }
 
 /**
- * Formats the event log: each fault and replacement with the events before it, then as many later events as
- * fit. Without faults or replacements, it shows the last events.
+ * Formats the event log: each fault and each instance replacement of a rollout, with the events before it,
+ * then as many later events as fit. Without faults or replacements, it shows the last events.
  */
 function linesOf(story: readonly RunLogEvent[]): string[] {
   const turns = story.flatMap(({ type, isReplacement }, index) =>

@@ -87,7 +87,7 @@ export interface Finding extends Omit<FindingEvidence, 'story'> {
   /** The last lines that the services logged. */
   readonly log: readonly string[];
   readonly remedy: string;
-  /** Says how to replay it. */
+  /** Instructions for replaying the finding. */
   readonly replay: string;
   /** The file with the sequence diagram, unless it could not be written. */
   readonly page?: string | undefined;
@@ -113,7 +113,7 @@ export interface Exploration {
   readonly outcomes: OutcomeCounts;
   /** The number of ordered pairs of operations that were raced, one running while the other was paused. */
   readonly pairs: number;
-  /** The number of distinct reads, commits and outside requests at which a fault was injected. */
+  /** The number of distinct reads, commits and external API requests at which a fault was injected. */
   readonly points: number;
   readonly trials: number;
   /** False if a budget or a failure ended the exploration while it was still finding new behaviour. */

@@ -76,7 +76,9 @@ function resultOf(heading: string, lines: readonly ReportDiffLine[]): string {
   return `<section><h3>${escapeMarkup(heading)}</h3><pre>${rows.join('</pre><pre>')}</pre></section>`;
 }
 
-/** One HTML file with a sequence diagram, in which each event opens to its whole content. */
+/**
+ * Returns an HTML page with a sequence diagram, in which each event can be expanded to show its full content.
+ */
 function pageOf(title: string, header: string, story: readonly RunLogEvent[]): string {
   const events = story.slice(0, limits.pageEventsMax);
   const names = new Set(events.flatMap(({ from, to }) => [from, to ?? from]));

@@ -12,17 +12,23 @@ export interface SimulateSummary {
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /** How often each operation of the workload ended in `ok`, in a declared failure, or in an error code. */
   readonly outcomes: OutcomeCounts;
-  /** Names each operation that was called and never succeeded, and what else deserves a look. */
+  /**
+   * A warning for each operation that was called and never succeeded, plus any other warnings about the
+   * simulation.
+   */
   readonly warnings: readonly string[];
   /** A hash of all messages, commits and faults, which is the same for the same seeds. */
   readonly traceHash: string;
   /** Absent if the scenario was not explored. */
   readonly exploration?: Exploration | undefined;
-  /** With `--from`: the instances that are replaced, and how many seeds rolled them back. */
+  /**
+   * Set when `--from` simulates a rollout from an older release: the instances that are replaced, and how
+   * many seeds rolled them back.
+   */
   readonly rollout?: { readonly instances: readonly string[]; readonly rollbacks: number } | undefined;
 }
 
-/** Adds up seeds, in any order. */
+/** Aggregates the results of the seeds, which may arrive in any order. */
 export class SeedResultTally {
   seeds = 0;
   exploration: Exploration | undefined;

@@ -2,7 +2,10 @@
 export const limits = {
   /** The share of rollouts that are rolled back. */
   rollbackChance: 0.4,
-  /** The share of calls that are sent during a replacement, if the service has another instance. */
+  /**
+   * The fraction of calls that are sent while an instance is being replaced, if the service has another
+   * instance.
+   */
   overlapChance: 0.4,
   /** How long an instance may take to drain, and its successor to become ready. */
   replaceMsMax: 60_000,
@@ -13,7 +16,10 @@ export const limits = {
   discoveryMs: 50,
   /** How many of the latest reads are repeated before and after a replacement. */
   readsMax: 8,
-  /** How long background work gets to finish before those reads are repeated. */
+  /**
+   * How long background work may take to finish before the latest reads are repeated around an instance
+   * replacement.
+   */
   readsQuietMs: 300,
   /** After a rollback, background work that waits this long is assumed to need the new release. */
   strandedMs: 8_000,

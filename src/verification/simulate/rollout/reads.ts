@@ -25,7 +25,10 @@ export class CrossReleaseReadCheck {
     if (call?.operation.method === 'GET' && !this.#isAccepted(call.operation.name)) this.#reads.add(call);
   }
 
-  /** Repeats the noted reads at each instance before and after `replace`, and throws if they differ. */
+  /**
+   * Repeats the recorded reads at each instance before and after `replace`, and throws if the responses
+   * differ.
+   */
   async around(service: string, instanceCount: number, replace: () => Promise<void>): Promise<void> {
     const { world, client } = this.#run;
     const calls = [...this.#reads]

@@ -10,8 +10,8 @@ import type { ScheduledReplacement } from './schedule.ts';
 const isOwnCall = new AsyncLocalStorage<true>();
 
 /**
- * Spreads replacements over one execution of a workload. A workload takes milliseconds and a replacement
- * takes longer, so a call waits for the replacements that are scheduled before it.
+ * Spreads a rollout's instance replacements over one execution of a workload. A workload takes milliseconds
+ * and a replacement takes longer, so a call waits for the replacements that are scheduled before it.
  */
 export class SimulatedRollout {
   readonly #run: SimulationRun;

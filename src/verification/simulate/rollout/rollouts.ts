@@ -12,7 +12,7 @@ import { resumeStrandedWork } from './stranded.ts';
 
 /** What happened in the rollout of one seed. */
 export interface RolloutRecord {
-  /** The instances that have two releases. */
+  /** The instances that the rollout replaces, because they have both an old and a new release. */
   readonly instances: readonly string[];
   readonly isRolledBack: boolean;
   readonly warnings: readonly string[];

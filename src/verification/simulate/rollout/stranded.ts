@@ -3,8 +3,8 @@ import type { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
 
 /**
- * Matches the reports of work that nothing runs: a job without a handler, an absent consumer, or an unknown
- * step.
+ * Matches the reports of background work that no instance can run: a job without a handler, an absent
+ * consumer, or an unknown saga step.
  */
 const unattended = /is still (ready|delayed)\.$|has not handled all events|This program has no step/;
 

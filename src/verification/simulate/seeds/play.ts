@@ -19,7 +19,7 @@ export interface ScenarioRunOptions {
   prepare?(): unknown;
 }
 
-/** Starts the system, runs the workload under the world's faults, checks the invariant and closes the run. */
+/** Starts the system, runs the workload with fault injection, checks the invariant and closes the run. */
 export async function runScenarioOnce(
   run: SimulationRun,
   scenario: Scenario,

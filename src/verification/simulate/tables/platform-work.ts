@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { queryRows } from './sql-store.ts';
 import type { BackgroundWorkInspector } from './store.ts';
 
-/** One row of the platform's tables that stands for work. */
+/** A row of the platform's tables that represents background work. */
 interface Entry {
   readonly service: string;
   readonly kind: 'job' | 'schedule' | 'saga' | 'lock' | 'parked' | 'outbox' | 'head' | 'cursor';
@@ -37,7 +37,10 @@ const tableNames = {
     'SELECT tablename::text AS name FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1',
 };
 
-/** The timer that moves the clocks, for schedules, sagas and handlers that compare times themselves. */
+/**
+ * The name of the pseudo-timer that advances the clocks. It triggers schedules, sagas and handlers that
+ * compare times themselves.
+ */
 export const clockAdvanceTimerName = 'the next timer';
 
 const isDelayedJob = ({ kind, state, at, detail }: Entry): boolean =>

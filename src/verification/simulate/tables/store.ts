@@ -20,16 +20,22 @@ export interface SnapshottableStore {
 /** Work that goes on after a response. Its methods run in the client's simulated process. */
 export interface BackgroundWorkInspector {
   /**
-   * Whether recovery can show no activity for longer than a seed waits. The invariant must then wait until
-   * the work has finished.
+   * Whether recovery from a crash can appear idle for longer than a run normally waits. If so, the invariant
+   * check must wait until the work has finished.
    */
   readonly recoversSlowly?: boolean;
   /** A sentence for each piece of work that is running, due soon or failing. */
   unfinished(): Promise<string[]>;
-  /** The names of the work that is due much later, such as `job expire of orders`, once for each piece. */
+  /**
+   * The names of the background work that is due much later, such as `job expire of orders`. A name appears
+   * once for each pending item.
+   */
   timers(): Promise<string[]>;
   /** The wall time at which each schedule is due next. */
   scheduleTimes?(): Promise<number[]>;
-  /** Makes that work due now. Does nothing for a name that is not its own. */
+  /**
+   * Makes the delayed work with this name, as returned by `timers`, due now. Does nothing for a name that
+   * this inspector does not know.
+   */
   fire(timer: string): Promise<void>;
 }

@@ -17,7 +17,7 @@ export class FileContent {
     return this.#length;
   }
 
-  /** A copy of up to `length` bytes; fewer at the end. */
+  /** Returns a copy of up to `length` bytes, or fewer at the end of the file. */
   read(position: number, length: number): Uint8Array {
     return this.#bytes.slice(Math.min(position, this.#length), Math.min(position + length, this.#length));
   }

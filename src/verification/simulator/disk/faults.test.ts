@@ -64,7 +64,7 @@ describe('disk faults', () => {
       const first = at.do<void>((done) => file.sync(done));
       const second = at.do<void>((done) => file.sync(done));
       if (!named.ok || first.ok || !second.ok) continue;
-      // Readers see it until the power is cut.
+      // The written data stays readable until the power is cut.
       expect(runs(read(at, '/file'))).toBe('a');
       powerCycle(at);
       seen.add(runs(read(at, '/file')));

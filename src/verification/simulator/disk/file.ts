@@ -49,7 +49,8 @@ export class SimulatedDiskFile implements DiskFile {
       return { ok: true, value: undefined };
     };
 
-    // The write is durable only from its completion. Until then a power cut can tear it like any other.
+    // A write-through write is durable only once it completes. Until then a power cut can tear it like any
+    // other write.
     const completed: Done<void> = (outcome) => {
       if (this.#writeThrough && outcome.ok) this.#node.settle(order);
       done(outcome);

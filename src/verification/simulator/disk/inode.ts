@@ -11,7 +11,10 @@ type Edit =
 interface Change {
   readonly order: number;
   readonly edit: Edit;
-  /** The change is already durable, and is kept only for its order among earlier, pending changes. */
+  /**
+   * Whether the change is already durable. It is then kept only to preserve its order relative to earlier
+   * changes that are still pending.
+   */
   settled: boolean;
 }
 

@@ -29,7 +29,7 @@ export class SimulatedFileSystem {
   full = false;
   /** Unlinked files that may still be open. They keep their space until they are closed. */
   readonly #nameless = new Set<FileNode>();
-  /** Virtual time at which an operation last failed by chance. */
+  /** The virtual time at which a disk operation last failed because of a randomly injected fault. */
   failedUs = Number.NEGATIVE_INFINITY;
   /** Operations that have begun but not taken effect. A power cut applies some of them. */
   readonly inFlight = new Set<() => void>();

@@ -66,7 +66,8 @@ export class DirectoryChangeLog {
   }
 
   powerCut(prng: Prng): void {
-    // A journalling file system keeps a prefix of the pending changes. Others may keep any subset.
+    // A journalling file system keeps a prefix of the pending changes. Other file systems may keep any
+    // subset.
     const prefix = prng.chance(0.5) ? prng.below(this.#pending.length + 1) : -1;
     this.#pending.forEach((change, index) => {
       if (prefix >= 0 ? index < prefix : prng.chance(0.5)) apply(change);

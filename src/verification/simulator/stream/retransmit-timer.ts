@@ -8,7 +8,8 @@ export class RetransmitTimer {
   readonly #tryAgain: () => void;
   readonly #giveUp: () => void;
   /**
-   * Progress does not reset this timer. Instead it is rescheduled if it fires too early, which is cheaper.
+   * An acknowledgement does not reset this timer. Instead the timer is rescheduled if it fires too early,
+   * which is cheaper.
    */
   #timer: ScheduledEvent | undefined;
   #waiting = false;

@@ -3,7 +3,10 @@
  * position.
  */
 export interface TcpSegment {
-  /** A connection id that, unlike a port pair, is never reused, so a replayed packet matches no later one. */
+  /**
+   * A connection id that, unlike a port pair, is never reused, so a replayed packet never matches a later
+   * connection.
+   */
   readonly connection: number;
   readonly toAcceptor: boolean;
   /**

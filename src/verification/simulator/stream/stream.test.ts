@@ -23,7 +23,7 @@ function handlers(end: End): ConnectionHandlers {
 interface Stage {
   readonly simulation: Simulation;
   readonly client: End;
-  /** The server's ends, in the order they were accepted. */
+  /** The server-side ends of the connections, in the order they were accepted. */
   readonly accepted: End[];
 }
 
@@ -81,7 +81,7 @@ describe('streams', () => {
     expect(client.events).toEqual(['opened', 'timeout']);
     simulation.runFor(100_000);
     expect(accepted[0]?.events).toEqual([]);
-    // The other side finds out when it writes after the partition has healed.
+    // The peer detects the broken connection when it writes after the partition has healed.
     simulation.heal();
     accepted[0]?.connection?.write(new Uint8Array(1));
     simulation.runFor(100);

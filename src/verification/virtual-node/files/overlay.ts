@@ -2,8 +2,9 @@ import fs from 'node:fs';
 import { dirname, join, parse, sep } from 'node:path';
 
 /**
- * The real files, with a program's changes on top of them in a scratch folder. Each method takes an absolute
- * path, returns the one to use for it, and must be called outside the simulation.
+ * An overlay file system: a program's changes are kept in a scratch folder, layered over the real files. Each
+ * method takes an absolute path, returns the real path to access instead, and must be called outside the
+ * simulation.
  */
 export class FileSystemOverlay {
   readonly #changed: string;
@@ -42,7 +43,7 @@ export class FileSystemOverlay {
     fs.writeFileSync(marker, '');
   }
 
-  /** Lists a folder with `read`, which is called for each layer. */
+  /** Lists a folder by calling `read` for both the real folder and its scratch copy. */
   list<Entry extends string | fs.Dirent>(folder: string, read: (path: string) => Entry[]): Entry[] {
     const top = this.toRead(folder);
     if (top === folder) return read(folder);
@@ -58,7 +59,7 @@ export class FileSystemOverlay {
     return [...changed, ...unchanged].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
   }
 
-  /** Returns the path as the program knows it. */
+  /** Maps a path in the scratch folder back to the path that the program uses. */
   toVisible(path: string): string {
     return path.startsWith(this.#changed) ? path.slice(this.#changed.length) || sep : path;
   }

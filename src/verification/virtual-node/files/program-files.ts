@@ -10,7 +10,7 @@ import { FileSystemOverlay } from './overlay.ts';
 
 type Use = 'read' | 'write' | 'remove' | 'open';
 
-/** The functions of `node:fs`, by what they do with each of their paths. */
+/** The functions of `node:fs`, grouped by how they access each of their path arguments. */
 const functions: readonly (readonly [uses: readonly Use[], names: string])[] = [
   [['read'], 'access exists lstat readdir readlink realpath stat statfs'],
   [['write'], 'appendFile chmod chown lchown lutimes mkdir mkdtemp truncate utimes writeFile'],

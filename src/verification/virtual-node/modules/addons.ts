@@ -20,7 +20,10 @@ const passwordHashes = /[\\/]node_modules[\\/](bcrypt|argon2)[\\/]/;
 const addons = new Map<string, unknown>();
 const reachesData = new Map<string, boolean>();
 
-/** An addon is loaded once. What it calls back or resolves is delivered as a scheduled event. */
+/**
+ * Loads a native addon, once for all simulated processes. Its callbacks and promise results are delivered as
+ * scheduled events.
+ */
 export function loadAddon(process: VirtualProcess, file: string): unknown {
   const isProgram = process.options.machine !== undefined;
   if (isProgram && getOrCompute(reachesData, file, () => dataAccess.test(readFileSync(file, 'latin1')))) {

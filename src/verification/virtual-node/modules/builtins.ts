@@ -37,7 +37,9 @@ export class BuiltinModules {
   readonly #thread: VirtualThread;
   readonly #modules: Map<string, unknown>;
 
-  /** `replacements` has modules by their names without `node:`. */
+  /**
+   * `replacements` holds substitutes for built-in modules, keyed by module name without the `node:` prefix.
+   */
   constructor(thread: VirtualThread, replacements: Readonly<Record<string, unknown>>) {
     this.#thread = thread;
     this.#modules = new Map(Object.entries(replacements));

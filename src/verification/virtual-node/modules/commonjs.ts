@@ -33,7 +33,7 @@ export interface NodeModuleApi {
 const resolved = new Map<string, ModuleId>();
 const searchPaths = new Map<string, string[]>();
 
-/** The `module` of a script. */
+/** The `module` object of a CommonJS file. */
 class ScriptModule {
   id: string;
   filename: string;
@@ -63,7 +63,7 @@ class ScriptModule {
   }
 }
 
-/** The scripts and JSON files of one thread. */
+/** Loads the CommonJS and JSON files of one simulated thread. */
 export class CjsModuleLoader {
   readonly api: NodeModuleApi;
   readonly nodePath = (process.env.NODE_PATH ?? '')
@@ -114,7 +114,7 @@ export class CjsModuleLoader {
         try {
           return resolveFilename(request + ending, parent, options);
         } catch {
-          // This error is ignored, because the first one names the module that was requested.
+          // This error is ignored, because the first resolution error names the module that was requested.
         }
       }
       throw error;

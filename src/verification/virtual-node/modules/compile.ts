@@ -16,7 +16,7 @@ import { type ModuleId, readJavaScript, resolveImport } from './toolchain.ts';
 
 export interface CompiledScript {
   readonly format: 'commonjs';
-  /** Takes the values of the scope and the loaders, and returns the usual wrapper function. */
+  /** Takes the per-thread globals and the module loaders, and returns the usual CommonJS wrapper function. */
   readonly instantiate: AnyFunction;
 }
 
@@ -24,7 +24,10 @@ export interface CompiledModule {
   readonly format: 'module';
   readonly requests: readonly (ModuleRequest & { readonly id: ModuleId })[];
   readonly hasTopLevelAwait: boolean;
-  /** Also takes the imports and `import.meta`. Returns a generator, which pauses before the module's body. */
+  /**
+   * Takes the per-thread globals, the module loaders, the imports and `import.meta`. Returns a generator,
+   * which pauses before the module's body.
+   */
   readonly instantiate: AnyFunction;
 }
 

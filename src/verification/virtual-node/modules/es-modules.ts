@@ -7,9 +7,15 @@ export type ModuleNamespace = Readonly<Record<string, unknown>>;
 
 /** What ES modules need from the rest of the loader. */
 export interface EsModuleHost {
-  /** Returns undefined unless it is an ES module of this thread's own. */
+  /**
+   * Returns the compiled module, or undefined unless it is an ES module of which this thread evaluates its
+   * own copy.
+   */
   compiled(id: ModuleId): CompiledModule | undefined;
-  /** Evaluates any other module, if that has not happened yet. */
+  /**
+   * Returns the namespace of a module for which `compiled` returns undefined, evaluating the module first if
+   * necessary.
+   */
   foreignNamespace(id: ModuleId): ModuleNamespace;
   argumentsFor(file: string): unknown[];
 }
@@ -23,7 +29,7 @@ interface Instance {
   readonly exports: Map<string, Getter>;
   namespace?: ModuleNamespace;
   hasBegun: boolean;
-  /** Set while it or one of its imports awaits at the top level. */
+  /** Set while this module or one of its imports is suspended in a top-level `await`. */
   pending?: Promise<unknown> | undefined;
   failure?: { readonly error: unknown };
 }

@@ -2,8 +2,9 @@ import { EventEmitter } from 'node:events';
 import { currentProcess } from '../process.ts';
 
 /**
- * Takes the place of thread-stream, through which pino feeds its transports. That needs a real thread, and
- * a transport may ship logs elsewhere. The lines go to the output of the process instead.
+ * Replaces thread-stream, through which pino feeds its transports. thread-stream needs a real thread, and a
+ * transport may ship logs to an external system. The log lines go to the output of the simulated process
+ * instead.
  */
 export class LogTransport extends EventEmitter {
   readonly ready = true;

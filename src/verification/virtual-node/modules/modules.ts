@@ -27,12 +27,13 @@ const platformPackage =
   /[\\/]node_modules[\\/](holdfast|zod|kysely|fastify|undici|pg|jose|ws|@bufbuild|@connectrpc)[\\/].*[jt]s$/;
 const threadStream = /[\\/]node_modules[\\/]thread-stream[\\/]index\.js$/;
 
-/** The modules that Node itself has loaded, for all processes. */
+/** The modules that Node's own loader has loaded, which all simulated processes share. */
 const singletons = new Map<ModuleId, ModuleNamespace>();
 
 /**
- * The modules of the current simulated thread. It evaluates its own copy of each, packages included, and so
- * loses their state in a crash. Only Holdfast is loaded once for all.
+ * The module loader of the current simulated thread. The thread evaluates its own copy of each module,
+ * packages included, so module state is lost in a crash. Only Holdfast is loaded once and shared by all
+ * threads.
  */
 export class ThreadModuleLoader {
   readonly #thread = must(currentThread(), 'a simulated thread');
@@ -43,7 +44,10 @@ export class ThreadModuleLoader {
   readonly #foreign = new Map<ModuleId, ModuleNamespace>();
   readonly #entries = new Set<ModuleId>();
 
-  /** `replacements` stand for modules of Node, by their names without `node:`. */
+  /**
+   * `replacements` holds substitutes for Node's built-in modules, keyed by module name without the `node:`
+   * prefix.
+   */
   constructor(replacements: Readonly<Record<string, unknown>> = {}) {
     const argumentsFor = (file: string): unknown[] => this.#argumentsFor(file);
     this.#scripts = new CjsModuleLoader({
@@ -70,7 +74,10 @@ export class ThreadModuleLoader {
     });
   }
 
-  /** Evaluates this thread's copy of a module, even of one of Holdfast's. */
+  /**
+   * Evaluates this thread's own copy of a module, even if the module is part of Holdfast and would normally
+   * be shared.
+   */
   async load(url: string, { isMain = false } = {}): Promise<ModuleNamespace> {
     const file = realpathSync(fileURLToPath(url));
     useSourceMaps();
@@ -97,7 +104,8 @@ export class ThreadModuleLoader {
       for (const request of this.#ownModule(id)?.requests ?? []) reached.add(request.id);
       if (singletons.has(id) || !this.#isSingleton(id)) continue;
 
-      // Import outside any process, so that its top-level work does not belong to its first importer.
+      // Import the module outside any simulated process, so that its top-level work is not attributed to the
+      // first process that imports it.
       const loading = runInThread(undefined, () => import(moduleUrlOf(id)));
       this.#thread.process.universe.scheduler.hold(loading.catch(() => {}));
       const namespace = withPerProcessUndiciDispatcher(await loading);
@@ -172,7 +180,10 @@ export class ThreadModuleLoader {
   }
 }
 
-/** Returns a module of Holdfast whose `runService`, if it has one, lets the run adapt the definition. */
+/**
+ * Wraps the `runService` export of a Holdfast module, if it has one, so that the simulation can modify a
+ * service definition before the service starts.
+ */
 function withAdaptedServices(namespace: ModuleNamespace): ModuleNamespace {
   const { runService } = namespace;
   if (typeof runService !== 'function') return namespace;

@@ -19,7 +19,9 @@ const fewRounds = (rounds: unknown = bcryptRoundsMin): unknown =>
 const cheapOptions = (options: unknown): unknown =>
   Object(options).salt ? options : { ...Object(options), ...cheapArgon2 };
 
-/** Changes the exports of a script, if they are those of bcrypt, bcryptjs or argon2. */
+/**
+ * Patches the exports of bcrypt, bcryptjs or argon2 to hash at a low cost. Other modules are left unchanged.
+ */
 export function lowerPasswordHashCost(file: string, exports: unknown): void {
   const lower = (name: string, position: number, change: (cost: unknown) => unknown): void => {
     const real: AnyFunction = Object(exports)[name];

@@ -14,7 +14,10 @@ export function shallowCopy<T extends object>(original: T): T {
   return Object.create(Object.getPrototypeOf(original), descriptors);
 }
 
-/** Returns the values of `perThreadGlobalNames`. `Reflect` is one because decorators keep metadata on it. */
+/**
+ * Returns the thread's values of `perThreadGlobalNames`. `Reflect` is per-thread because decorators keep
+ * metadata on it.
+ */
 export function createModuleScope(thread: VirtualThread, process: unknown, console: unknown): unknown[] {
   const own: Record<PropertyKey, unknown> = Object.create(null);
   const isInherited = (key: PropertyKey): boolean =>

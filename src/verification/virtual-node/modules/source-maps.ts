@@ -7,7 +7,9 @@ const frame = /(?<=\(|at (?:async )?)((?:\/|[A-Z]:\\)[^\n]*?):(\d+):(\d+)(?=\)?$
 
 const maps = new Map<string, SourceMap>();
 
-/** From now on, stack traces give the lines of the file's source, if `code` carries a map of them. */
+/**
+ * If `code` contains an inline source map, makes later stack traces report the file's original source lines.
+ */
 export function mapStackFrames(file: string, code: string): void {
   const encoded = inlineMap.exec(code)?.[1];
   if (encoded === undefined) return;
@@ -18,7 +20,10 @@ export function mapStackFrames(file: string, code: string): void {
 
 const formatStack = Error.prepareStackTrace;
 
-/** Call this for each seed, because the end of a seed restores the stack trace formatter from its start. */
+/**
+ * Call this for each seed's run, because the end of a run restores the stack trace formatter that was
+ * installed at its start.
+ */
 export function useSourceMaps(): void {
   if (maps.size > 0 && Error.prepareStackTrace === formatStack) Error.prepareStackTrace = formatMappedStack;
 }

@@ -6,13 +6,13 @@ interface ModuleSource {
   readonly body: string;
   readonly hasTopLevelAwait: boolean;
   readonly requests: ModuleRequest[];
-  /** The local name behind each exported one. */
+  /** Maps each exported name to its local name. */
   readonly exports: [exported: string, local: string][];
 }
 
 export interface ModuleRequest {
   readonly specifier: string;
-  /** An imported name of `*` is the namespace. */
+  /** Pairs of local and imported names. An imported name of `*` means a namespace import. */
   readonly imports: [local: string, imported: string][];
   readonly reexports: [exported: string, imported: string][];
   readonly exportsAll: boolean;

@@ -45,7 +45,7 @@ export function resolveRequire(
 
 export interface JavaScriptSource {
   readonly code: string;
-  /** Undefined if only the file's syntax can tell. */
+  /** The module format, or undefined if it can be determined only from the file's syntax. */
   readonly format: string | undefined;
 }
 

@@ -21,7 +21,10 @@ export async function newAdmin(shop: BarbershopUnderTest, username: string): Pro
   return must(await DemoClient.signIn(`http://${shop.gateway}`, person), 'an admin');
 }
 
-/** Runs the workload, and kills analytics and its sources with -9 meanwhile. Returns the kills. */
+/**
+ * Runs the workload while killing the analytics service and its sources with SIGKILL. Returns the number of
+ * kills.
+ */
 export async function runWorkloadWithProcessKills(
   shop: BarbershopUnderTest,
   workload: AnalyticsTestWorkload,

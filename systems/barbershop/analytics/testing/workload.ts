@@ -65,7 +65,8 @@ export class AnalyticsTestWorkload {
       return;
     }
     const { url, chatId } = await this.#chatOf(customer, barber);
-    // A delayed booking notice would create a new chat, so only pairs that never book delete their chats.
+    // A delayed booking notification would create a new chat, so only customer and barber pairs that never
+    // book delete their chats.
     const books = (customer.id + barber.id) % 3 !== 0;
     if (roll < 50 && books) return this.#book(customer, barber);
     for (let count = 1 + this.#prng.below(4); count > 0; count--) {
@@ -121,7 +122,10 @@ export class AnalyticsTestWorkload {
     this.facts.appointments.push([id, customer.id, barber.id, startsAtMs, price, state]);
   }
 
-  /** Deletes a user in one of the three ways, and waits until booking has erased the appointments. */
+  /**
+   * Deletes a user directly at authen, by two-phase commit or by a saga, and waits until the booking service
+   * has erased the user's appointments.
+   */
   async #remove(group: DemoClient[], user: DemoClient): Promise<void> {
     group.splice(group.indexOf(user), 1);
     const isOpen = (row: ExportedRows['appointments']) => ['requested', 'confirmed'].includes(row[5]);

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
  * keeps flooding is disconnected.
  */
 export class FrameRateLimiter {
-  /** The remaining allowance. Frames are refused while it is negative. */
+  /** The number of frames that the rate limit still allows. Frames are refused while it is negative. */
   #left: number = limits.framesBurst;
   #atMs: number;
 

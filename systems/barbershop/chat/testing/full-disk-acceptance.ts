@@ -4,7 +4,10 @@ import { mayMount, SmallDisk } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
 import { ChatInstances } from './chat-instances.ts';
 
-/** Tests chat on a database with a full disk. Mounting the disk needs root, so other users skip this. */
+/**
+ * Tests chat on a database with a full disk. Mounting the disk needs root, so the tests are skipped when not
+ * run as root.
+ */
 export function fullDiskAcceptance(name: string, placeIn: (folder: string) => Promise<TestPlace>): void {
   it.runIf(mayMount)(
     `${name} with a full disk refuses new messages, keeps stored ones and recovers`,

@@ -6,7 +6,10 @@ import type { ChatUser } from '../person.ts';
 
 export type UserCache = DistributedCache<ChatUser>;
 
-/** Opens the cache of users. Hits are checked against the known changes, so shards need no invalidation. */
+/**
+ * Opens the cache of users. Each cache hit is checked against the user changes recorded in the database, so
+ * shards need no invalidation.
+ */
 export function openUserCache(
   place: Pick<DistributedCacheOptions<ChatUser>, 'redis' | 'shards'>,
   changedUsers: Pick<UserChangeRepository, 'isCurrent'>,

@@ -8,7 +8,7 @@ import { formatDay, formatTime } from '../times.ts';
 import { useAsyncAction } from '../use-attempt.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
-/** Deletes the account now or after a grace period, during which it can be kept. */
+/** Deletes the account now or after a grace period, during which the deletion can be cancelled. */
 export function AccountDeletion({ session }: { readonly session: Session }) {
   const [isAccepted, setAccepted] = useState(false);
   // Polls faster once the request is accepted, because its saga takes effect shortly afterwards.

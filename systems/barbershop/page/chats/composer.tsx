@@ -16,8 +16,8 @@ export function MessageComposer({ conversation, name }: ComposerProps) {
     setText('');
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    // Enter does not send on a touch keyboard, where it is the only way to a new line. Elsewhere it may
-    // confirm IME input.
+    // Enter does not send on a touch keyboard, where it is the only way to insert a line break. On other
+    // keyboards it does not send while it confirms IME input.
     const isTouch = matchMedia('(pointer: coarse)').matches;
     if (event.key !== 'Enter' || event.shiftKey || event.nativeEvent.isComposing || isTouch) return;
     send(event);

@@ -45,7 +45,7 @@ function Open({ chat, session, conversation }: ChatMessageListProps) {
   );
 }
 
-/** Shows connection problems without alarm, since no message is lost. */
+/** Shows connection problems as a status message rather than an error, since no message is lost. */
 function Condition({ talk: { state } }: { readonly talk: ConversationState }) {
   return (
     <div className="condition" role="status">

@@ -120,7 +120,10 @@ export class Conversation {
     if (this.#lastSeq > 0) this.#connection?.send({ type: 'read', seq: this.#lastSeq });
   }
 
-  /** Notes that messages up to `seq` exist. If the connection does not deliver them, it counts as dead. */
+  /**
+   * Records that messages up to `seq` exist. If the connection does not deliver them in time, it is
+   * considered dead and replaced.
+   */
   expects(seq: number): void {
     const known = this.#lastSeq;
     if (seq <= known || this.#timers.delivery !== undefined) return;

@@ -2,8 +2,8 @@ import { sessionStore } from '../session/session.ts';
 import { ObservableStore, readLocalStorage } from '../store.ts';
 
 /**
- * An unacknowledged message. It is stored where a reload and other tabs find it. Its id makes it safe to send
- * repeatedly, from any tab.
+ * An unacknowledged message. It is kept in local storage, so that it survives a reload and other tabs can
+ * read it. Its id makes it safe to send repeatedly, from any tab.
  */
 export interface UnsentMessage {
   readonly id: string;
@@ -45,7 +45,10 @@ export function markMessageRejected(id: string, problem: string | undefined): vo
   change((all) => all.map((each) => (each.id === id ? { ...each, problem } : each)));
 }
 
-/** Returns the messages still to be sent. Rejected ones wait for their author's decision. */
+/**
+ * Returns the messages still to be sent. Rejected messages are excluded until their author decides what to do
+ * with them.
+ */
 export const unsentMessagesOf = (chatId: number): readonly UnsentMessage[] =>
   unsentMessageStore.value.filter((each) => each.chatId === chatId && each.problem === undefined);
 

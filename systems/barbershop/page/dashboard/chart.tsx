@@ -17,7 +17,7 @@ interface Measure {
   points(days: Days, fromMs: number, toMs: number): Point[];
 }
 
-/** A report lists only days with facts, so the days beside each gap are added as zeros. */
+/** A report lists only days with activity, so the days on either side of each gap are added as zeros. */
 const perDay =
   (count: (day: Days[number]) => number): Measure['points'] =>
   (days, fromMs, toMs) => {

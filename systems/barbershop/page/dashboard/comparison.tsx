@@ -9,7 +9,7 @@ export const barberNameOf = (barber: BarberRow): string => `${barber.first_name}
 
 interface ComparisonProps {
   readonly barbers: readonly BarberRow[];
-  /** The barbers in the charts, by slot. A free slot is undefined. */
+  /** The ids of the barbers in the charts, by series index. An unused index holds undefined. */
   readonly charted: readonly (number | undefined)[];
   readonly toggle: (id: number) => void;
 }

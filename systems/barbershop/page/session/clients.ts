@@ -23,7 +23,8 @@ async function sendAsUser(url: string, init: RequestInit): Promise<Response> {
   if (token === undefined) return Response.json({ detail: ended }, { status: 401 });
   const headers = { ...Object.fromEntries(new Headers(init.headers)), ...withBearerToken(token).headers };
   const response = await send(url, { ...init, headers });
-  // Another tab or device may have ended the session. It is dropped unless a new one has begun meanwhile.
+  // Another tab or device may have ended the session. The stored session is cleared, unless a new session has
+  // begun meanwhile.
   if (response.status === 401 && sessionStore.value?.token === token) dropSession(ended);
   return response;
 }

@@ -1,8 +1,9 @@
 import { ObservableStore, readLocalStorage } from '../store.ts';
 
 /**
- * The signed-in user. The session is stored where all tabs and a reload find it: a token lasts only minutes,
- * no third-party script runs in the page, and signing out in one tab applies to all.
+ * The signed-in user. The session is kept in local storage, so that all tabs share it and it survives a
+ * reload. This is acceptable because a token lasts only minutes, no third-party script runs in the page, and
+ * signing out in one tab applies to all tabs.
  */
 export interface Session {
   readonly userId: number;

@@ -18,10 +18,13 @@ const liesOfARound = 20;
 /** The only kind of stream that replicas open. */
 const snapshotStream = 1;
 
-/** The markers that begin a chunk and that follow the last writes. */
+/**
+ * The type tags of snapshot chunks: a chunk of writes, the final chunk, and a piece of the trailer that
+ * follows the last writes.
+ */
 const chunkKinds = { entries: 1, end: 2, endPiece: 3 } as const;
 
-/** Joins as a replica and sends mutations of earlier messages until the link is closed. */
+/** Joins as a replica and sends randomly corrupted copies of earlier messages until the link is closed. */
 export async function sendMutatedMessages(rogue: RoguePeer, prng: Prng): Promise<void> {
   const { ups } = rogue;
   const epoch = await rogue.enter();

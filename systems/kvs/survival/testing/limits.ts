@@ -2,7 +2,7 @@
 export const limits = {
   /** Timeout for starting a process or creating a network namespace. */
   startMs: 60_000,
-  /** The timeout of one request. Any response arrives sooner. */
+  /** The timeout of one request. Every expected response arrives sooner. */
   requestMs: 15_000,
   /** Timeout for conditions that must eventually hold. */
   waitMs: 60_000,

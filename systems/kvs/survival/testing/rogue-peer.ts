@@ -17,10 +17,10 @@ import {
 } from './wire.ts';
 
 export interface RoguePeerOptions {
-  /** The replica it attacks. */
+  /** The replica that the rogue peer attacks. */
   readonly target: string;
   readonly clusterKey?: string | undefined;
-  /** The address that it claims. The default is a new one. */
+  /** The address that the rogue peer claims as its own. The default is a new address. */
   readonly address?: string;
 }
 
@@ -29,7 +29,7 @@ export class RoguePeer {
   readonly address: string;
   readonly node = newId();
   readonly origin = newId();
-  /** The sequence of its next record. */
+  /** The sequence number of this peer's next record. */
   sequence = 1;
   ups = 0;
   downs = 0;

@@ -82,7 +82,8 @@ export class ConcurrentWriters {
       socket.on('connect', next);
       socket.on('data', (text: string) => {
         heard += text;
-        // Every complete response ends like this, because the token is its last member.
+        // Every complete response ends with these characters, because the causal token is the last member of
+        // its JSON body.
         if (!heard.endsWith('"}')) return;
         if (heard.startsWith('HTTP/1.1 201 ')) this.#acknowledged.push(`${name}.${count}`);
         heard = '';

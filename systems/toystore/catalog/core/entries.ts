@@ -1,6 +1,6 @@
 /**
- * Identifies one purchase permanently, across callers and retries. Numeric ids are forgotten once their
- * issuer reports them as finished; text ids cannot be reported that way.
+ * Identifies one purchase permanently, across callers and retries. A numeric id is evicted once its issuer
+ * reports the purchase as finished; text ids cannot be reported that way.
  */
 export type RequestId = number | string;
 
@@ -23,7 +23,10 @@ export type PurchaseRefusal = 'unknown-product' | 'not-enough-stock';
 export type ReservationOutcome =
   | { readonly kind: 'taken'; readonly pieces: ProductQuantity }
   | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
-  /** The request holds no stock and can never take any. `isBack` is true if it had returned some. */
+  /**
+   * The request holds no stock and can never reserve any. `isBack` is true if it had reserved stock, which
+   * was returned.
+   */
   | { readonly kind: 'released'; readonly isBack: boolean };
 
 /** A change to the ledger, in journal order. The same entries always produce the same ledger. */
@@ -42,6 +45,6 @@ export type LedgerEntry =
       readonly why: PurchaseRefusal;
       readonly settledBelow: number;
     }
-  /** `pieces` is the stock that the request had taken. */
+  /** `pieces` is the stock that the request had reserved. */
   | { readonly kind: 'released'; readonly id: RequestId; readonly pieces: ProductQuantity | undefined }
   | { readonly kind: 'restocked'; readonly pieces: ProductQuantity };

@@ -129,7 +129,7 @@ describe('a request', () => {
     expect([take(ledger, 1, 1), take(ledger, 2, 1), take(ledger, 0, 1)]).toEqual(Array(3).fill('settled'));
     expect(release(ledger, 1).verdict).toEqual({ kind: 'settled' });
     expect([take(ledger, 3, 5), take(ledger, 'text', 5)]).toEqual(['1 Tux', '1 Tux']);
-    // A stale mark from a paused caller has no effect.
+    // A stale `settledBelow` watermark from a paused caller has no effect.
     expect(take(ledger, 10, 1, 1)).toBe('1 Tux');
     expect(take(ledger, 2, 1)).toBe('settled');
     expect(take(ledger, 4, 1, 5)).toBe('settled');

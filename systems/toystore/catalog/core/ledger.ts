@@ -15,7 +15,7 @@ export interface Order {
 export interface ReservationDecision {
   /** `settled` means that the request finished long ago and its stored outcome was discarded. */
   readonly verdict: ReservationOutcome | { readonly kind: 'settled' };
-  /** Must be committed before the verdict is returned. Undefined if nothing changes. */
+  /** The ledger entry that must be committed before the outcome is returned. Undefined if nothing changes. */
   readonly entry?: LedgerEntry;
 }
 
@@ -59,7 +59,7 @@ export class StockLedger {
     return { verdict, entry: { kind: 'released', id, pieces } };
   }
 
-  /** Returns entries that restock to `full` every product with `few` or fewer left. */
+  /** Returns ledger entries that restock to `full` every product with `few` or fewer units in stock. */
   restock(few: number, full: number): LedgerEntry[] {
     return this.stock.holdings.flatMap((holding) => {
       const left = quantityLeft(holding);

@@ -5,7 +5,7 @@ import type { LedgerEntry, Product, ProductQuantity } from './entries.ts';
 export interface StockedProduct extends Product {
   readonly restocked: number;
   readonly taken: number;
-  /** The number of pieces that were taken and then returned. */
+  /** The number of units that were reserved and then released. */
   readonly released: number;
 }
 

@@ -7,7 +7,7 @@ import type { RequestId, ReservationOutcome } from './entries.ts';
  * Of the other requests, the oldest are evicted at the limit.
  */
 export class ReservationOutcomes {
-  /** Verdicts in arrival order, oldest first. */
+  /** The outcomes of requests with numeric ids, in arrival order, oldest first. */
   readonly #byNumber = new Map<number, ReservationOutcome>();
   readonly #byText = new Map<string, ReservationOutcome>();
   #settledBelow: number;
@@ -36,8 +36,8 @@ export class ReservationOutcomes {
   settle(below: number): void {
     if (below <= this.#settledBelow) return;
     this.#settledBelow = below;
-    // Stop at the first unsettled id. Ids arrive nearly in order, so a settled id queued behind it is removed
-    // soon afterwards.
+    // Stop at the first request that is not finished (settled). Ids arrive nearly in order, so a finished
+    // request queued behind it is removed soon afterwards.
     for (const id of this.#byNumber.keys()) {
       if (id >= below) return;
       this.#byNumber.delete(id);

@@ -11,7 +11,7 @@ export const initialStock = { Tux: 120, Uno: 60, Clue: 30, Lego: 6 } as const;
 
 /**
  * Combines the observations of all customers. Nothing is released or restocked here, so stock only decreases,
- * and no read may return more than any client had already observed.
+ * and no read may return more stock than any client had already observed.
  */
 export class StockConsistencyChecker {
   /** The first violation found. */
@@ -45,7 +45,7 @@ export class StockConsistencyChecker {
     return this.#sold.get(name) ?? 0;
   }
 
-  /** Checks the result of a read that began when at most `most` could be left. */
+  /** Checks the result of a stock lookup that began when at most `most` units could be in stock. */
   found(who: string, name: string, left: number, most: number): void {
     if (left > most)
       this.#blame(`${who} found ${left} ${name}, though no more than ${most} were left before`);

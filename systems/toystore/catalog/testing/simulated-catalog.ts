@@ -90,8 +90,8 @@ export class SimulatedCatalog {
   }
 
   /**
-   * Crashes and restarts the process. This is deferred, because the rest of the current event would still
-   * run.
+   * Crashes and restarts the process. The crash is deferred, because the rest of the current event would
+   * otherwise still run after it.
    */
   #end(): void {
     const machine = this.#simulation.host(catalogName);

@@ -1,9 +1,9 @@
-/** Timeouts of the tests. Only a failure takes this long. */
+/** Timeouts of the tests. Only a failing test takes this long. */
 export const limits = {
   /** Timeout of a whole test that starts processes. */
   testMs: 60_000,
-  /** How long a stopping stand-in drains requests in flight before it aborts them. */
+  /** How long a fake service that is stopping drains requests in flight before it aborts them. */
   drainMs: 100,
-  /** Timeout for the page to show a change. It notices some only after seconds. */
+  /** Timeout for the web page to show a change. It detects some changes only after several seconds. */
   pageMs: 15_000,
 } as const;

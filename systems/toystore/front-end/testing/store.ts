@@ -2,7 +2,7 @@ import { freePort, ServiceProcess } from 'holdfast/service/testing';
 import { FakeCatalogService } from './catalog-stand-in.ts';
 import { FakeOrderReplicas } from './orders-stand-in.ts';
 
-/** A front end process, with in-process stand-ins for the services that it calls. */
+/** A front end process, with in-process fakes of the services that it calls. */
 export class FrontEndFixture {
   readonly frontEnd: ServiceProcess;
   readonly catalog: FakeCatalogService;

@@ -21,7 +21,7 @@ export interface LoadCommandOptions {
   readonly running?: boolean;
 }
 
-/** Runs the load as `holdfast load toystore` does, against a stand-in for the topology. */
+/** Runs the load generator as `holdfast load toystore` does, against a fake of the running system. */
 export async function runLoadCommand(
   store: FakeToystore,
   options: LoadContext['options'],
@@ -32,7 +32,7 @@ export async function runLoadCommand(
   try {
     const code = await loadToystore({
       args: [],
-      // The stand-in has no catalog that an uncached front end could query.
+      // The fake store has no catalog that an uncached front end could query.
       options: running ? { cache: 'on', ...options } : options,
       interrupted,
       addressOf: () => store.address,

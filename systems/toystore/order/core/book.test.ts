@@ -11,7 +11,7 @@ import {
 
 const keyOf = (number: number): string => idempotencyDigestOf(String(number));
 
-/** Applies commands to a book with consecutive log indexes. */
+/** Applies commands to an `OrderBook` with consecutive log indexes. */
 class Reader {
   readonly book = new OrderBook();
   index = 0;
@@ -110,7 +110,8 @@ describe('the order book', () => {
     const offset = 1_893_456_000_000_000;
     expect(reader.intent(1, 'Tux', 1, offset)).toBe(offset);
     expect(reader.intent(2, 'Tux', 1, offset - 5_000)).toBe(offset + 1);
-    // This is the case of a log restored from a backup after another log was in use.
+    // A timestamp ahead of the next id becomes the request id, as happens when a log is restored from a
+    // backup after another log was in use.
     expect(reader.intent(3, 'Tux', 1, offset + 5_000)).toBe(offset + 5_000);
   });
 

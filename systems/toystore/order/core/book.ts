@@ -23,11 +23,14 @@ import { encodeSnapshotParts, readSnapshot, type UnresolvedPurchase } from './sn
 export class OrderBook implements StateMachine {
   #orders = new OrderTable();
   #keys = new OrderKeyIndex();
-  /** By request, oldest first: pending ones, and abandoned ones until they are released. */
+  /**
+   * The unresolved purchases by request id, oldest first: pending purchases, and abandoned purchases until
+   * their stock is released.
+   */
   #open = new Map<number, UnresolvedPurchase>();
-  /** The pending requests, by key. */
+  /** The ids of the pending requests, by idempotency key. */
   #pending = new Map<IdempotencyDigest, number>();
-  /** A request's id is this offset plus its intent's log index. The offset never decreases. */
+  /** A request's id is this offset plus the log index of its `intent` command. The offset never decreases. */
   #offset = 0;
   /** The latest request id, or 0 before the first. */
   #lastRequest = 0;
@@ -46,7 +49,7 @@ export class OrderBook implements StateMachine {
     return this.#lastRequest + 1;
   }
 
-  /** Returns the number of the order with this key, among the latest million orders. */
+  /** Returns the number of the order with this idempotency key, among the latest million orders. */
   orderWith(key: IdempotencyDigest): number | undefined {
     return this.#keys.find(key);
   }

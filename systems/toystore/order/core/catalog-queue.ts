@@ -11,7 +11,7 @@ export class CatalogRequestQueue {
   readonly #releases = new Set<Purchase>();
   #size: number = limits.catalogInFlightMax;
   #inFlight = 0;
-  /** Counts the purchases served while a release was waiting. */
+  /** The number of reservations sent to the catalog while a release was waiting. */
   #preferred = 0;
   #restUntilMs = Number.NEGATIVE_INFINITY;
 

@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 
 /**
  * The order book's commands in the replicated log, and their results. A format stays readable forever once it
- * is written, so a change gets a new number.
+ * is written, so a changed encoding gets a new format number.
  */
 
 /** 32 hexadecimal digits: a digest of the client's Idempotency-Key. */

@@ -15,7 +15,7 @@ export type CoordinatorInput =
   | { readonly type: 'following' }
   | {
       readonly type: 'ordered';
-      /** Uniquely identifies the waiting client. */
+      /** A ticket number that uniquely identifies the waiting client. */
       readonly ticket: number;
       readonly key: IdempotencyDigest;
       readonly name: string;
@@ -48,7 +48,7 @@ export type CatalogReservationResult =
   /** The outcome is unknown: the catalog may have executed the request. */
   | { readonly kind: 'unanswered' };
 
-/** `ticket` is the earliest client that waits for the effect, or undefined if none does. */
+/** `ticket` identifies the earliest client that waits for the effect, and is undefined if no client does. */
 export type CoordinatorEffect =
   | {
       readonly type: 'propose';
@@ -71,16 +71,16 @@ export type CatalogRequest =
       readonly request: number;
       readonly name: string;
       readonly quantity: number;
-      /** No leader retries a request below this number. */
+      /** No leader will retry a request whose id is below this number. */
       readonly settledBelow: number;
     }
   | { readonly kind: 'release'; readonly request: number };
 
-/** The result that the client receives. All but `elsewhere` are final. */
+/** The result that the client receives. Every kind except `elsewhere` (retry at the leader) is final. */
 export type OrderResult =
   | { readonly kind: 'accepted'; readonly number: number }
   | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
-  /** There is no order and never will be. */
+  /** The purchase failed: no order exists, and none will be created. */
   | { readonly kind: 'failed'; readonly why: 'late' | 'busy' | 'full' }
   /**
    * The outcome is unknown here: retry at the leader, with the same key. `mayHaveExecuted`: the order may

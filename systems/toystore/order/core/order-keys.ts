@@ -22,7 +22,7 @@ export class OrderKeyIndex {
     this.#keysKept = keysKept;
   }
 
-  /** `number` must be one more than the previous one. */
+  /** Adds an order's key. The order `number` must be one more than that of the previous order. */
   add(key: IdempotencyDigest, number: number): void {
     const at = number % pageOrders;
     if (at === 0) this.#turnPage();
@@ -41,7 +41,7 @@ export class OrderKeyIndex {
     }
   }
 
-  /** The keys as they are now, by page number. */
+  /** Returns the current idempotency keys, by page number. */
   pages(): readonly (Uint8Array | undefined)[] {
     return this.#pages.slice();
   }
@@ -53,7 +53,7 @@ export class OrderKeyIndex {
 
   #turnPage(): void {
     this.#pages.push(new Uint8Array(pageOrders * idempotencyDigestBytes));
-    // Keep the page being filled and enough full ones.
+    // Keep the page being filled, and enough full pages to hold the configured number of keys.
     const oldest = this.#pages.length - 2 - Math.ceil(this.#keysKept / pageOrders);
     if (oldest < 0 || this.#pages[oldest] === undefined) return;
     for (let at = 0; at < pageOrders; at++) this.#remove(oldest * pageOrders + at);

@@ -10,7 +10,7 @@ export interface Order {
 }
 
 interface Page {
-  /** Indexes into the list of names. */
+  /** For each order, the index of its product in the list of product names. */
   readonly names: Uint32Array;
   readonly quantities: Float64Array;
 }
@@ -46,7 +46,9 @@ export class OrderList {
   }
 }
 
-/** The orders by number: 12 bytes each. Names are kept once; there are only as many as there are products. */
+/**
+ * The orders by number, at 12 bytes each. Product names are interned, so there is only one copy per product.
+ */
 export class OrderTable {
   readonly #names: string[] = [];
   readonly #places = new Map<string, number>();

@@ -40,7 +40,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     this.#book = book;
   }
 
-  /** There is no work until the next request. */
+  /** Whether the coordinator has no work until the next request. */
   get isIdle(): boolean {
     return this.#purchases.size === 0;
   }
@@ -237,7 +237,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   #end(purchase: Purchase, result: OrderResult): void {
     this.#notifyAll(purchase, result);
     this.#purchases.delete(purchase);
-    // An abandoned purchase has freed its key, which another may now hold.
+    // An abandoned purchase has freed its idempotency key, which another purchase may now hold.
     if (this.#byKey.get(purchase.key) === purchase) this.#byKey.delete(purchase.key);
   }
 
@@ -252,7 +252,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   }
 }
 
-/** Whether a client's deadline has passed, or no client has waited for the purchase for too long. */
+/** Whether a client's deadline has passed, or the purchase has been without a waiting client for too long. */
 function hasExpired({ waiting, aloneSinceMs }: Purchase, nowMs: number): boolean {
   if (waiting.size === 0) return nowMs - aloneSinceMs >= limits.orphanMs;
   for (const untilMs of waiting.values()) if (nowMs >= untilMs) return true;

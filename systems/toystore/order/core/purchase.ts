@@ -28,15 +28,21 @@ export class Purchase {
   readonly name: string;
   readonly quantity: number;
   stage: PurchaseStage;
-  /** Its id in the log and at the catalog, or 0 while its intent is in flight. */
+  /** The request's id in the log and at the catalog, or 0 until its `intent` command has committed. */
   request: number;
-  /** The proposal or catalog request that it waits for. Results of earlier ones are ignored. */
+  /**
+   * The id of the log proposal or catalog request that this purchase waits for. Results of earlier proposals
+   * and requests are ignored.
+   */
   awaited = 0;
-  /** The deadline of each waiting client, by ticket. */
+  /** The deadline of each waiting client, by the ticket number that identifies the client. */
   readonly waiting = new Map<number, number>();
   /** The time since which no client has been waiting for this purchase. */
   aloneSinceMs: number;
-  /** Whether its acceptance was proposed. It may then commit without this replica learning of it. */
+  /**
+   * Whether the `accepted` command for this purchase was proposed. That command may then commit without this
+   * replica learning of it.
+   */
   mayBeAccepted = false;
 
   constructor(

@@ -14,13 +14,16 @@ export interface UnresolvedPurchase {
 
 /** The contents of an `OrderBook` at one point in time. */
 export interface OrderBookSnapshot {
-  /** See `OrderBook`; 0 when there was no request yet. */
+  /**
+   * The offset that is added to a log index to form a request id (see `OrderBook`), or 0 if there was no
+   * request yet.
+   */
   readonly offset: number;
   readonly lastRequest: number;
   readonly open: readonly UnresolvedPurchase[];
   readonly orders: OrderList;
   readonly names: readonly string[];
-  /** The keys of each page of orders, or undefined where they were evicted. */
+  /** The idempotency keys of each page of orders, or undefined for a page whose keys were evicted. */
   readonly keys: readonly (Uint8Array | undefined)[];
 }
 

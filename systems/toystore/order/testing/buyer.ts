@@ -7,14 +7,17 @@ const attemptMs = 3_000;
 /** One order as a front end sends it: retried with the same key until a final response or its deadline. */
 export class SimulatedBuyer {
   readonly key: string;
-  /** Whether this is the first buyer with its key. */
+  /** Whether this is the first buyer to use its idempotency key. */
   readonly isFirst: boolean;
   readonly name: string;
   readonly quantity: number;
   /** The final response, or undefined if none arrived in time. */
   told: Exclude<OrderResult, { kind: 'elsewhere' }> | undefined;
   isWaiting = true;
-  /** Whether another buyer used this key later or concurrently, so that the key's order may be theirs. */
+  /**
+   * Whether another buyer used this idempotency key later or concurrently, so that the order with this key
+   * may belong to that buyer.
+   */
   isFollowed = false;
   readonly #schedule: OrderSimulation;
   readonly #untilMs: number;

@@ -2,7 +2,7 @@ import type { CatalogRequest, CatalogReservationResult } from '../core/events.ts
 
 type Take = Extract<CatalogRequest, { kind: 'take' }>;
 
-/** A model of the catalog: its stock, and a verdict for each request. */
+/** A model of the catalog: its stock, and the outcome of each reservation request. */
 export class CatalogModel {
   readonly stock: Map<string, number>;
   readonly #verdicts = new Map<number, CatalogReservationResult & { readonly take?: Take }>();

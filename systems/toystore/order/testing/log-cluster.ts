@@ -19,7 +19,7 @@ interface Committed {
  */
 export class InMemoryLogCluster {
   readonly committed: Committed[] = [];
-  /** The replica whose proposals can commit. Others may still believe that they lead. */
+  /** The replica whose proposals can commit. Other replicas may still believe that they are the leader. */
   leader: InMemoryLogReplica | undefined;
   term = 0;
   #lastIndex = 0;
@@ -63,7 +63,10 @@ export class InMemoryLogReplica implements OrderLog {
   #isAlive = true;
   #applied = 0;
   #term = 0;
-  /** The entries that it must apply before serving as leader, or undefined while it does not lead. */
+  /**
+   * The number of entries that this replica must apply before serving as leader, or undefined while it is not
+   * the leader.
+   */
   #leadsFrom: number | undefined;
 
   constructor(options: {
@@ -117,7 +120,7 @@ export class InMemoryLogReplica implements OrderLog {
     else this.#reads.push({ upTo: this.#cluster.committed.length, done });
   }
 
-  /** Simulates a kill of its process. */
+  /** Simulates killing this replica's process. */
   end(): void {
     this.#isAlive = false;
     this.#open.clear();

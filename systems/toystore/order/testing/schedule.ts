@@ -108,7 +108,8 @@ export class OrderSimulation {
   }
 
   /**
-   * Restarts a replica empty. It replays all commands, or loads a snapshot of a replica that keeps running.
+   * Restarts a replica with empty state. It replays all commands, or loads a snapshot of a replica that keeps
+   * running.
    */
   #restart(node: SimulatedReplica): void {
     this.nodes[node.id - 1] = node;
@@ -146,7 +147,7 @@ export class OrderSimulation {
   #buy(): void {
     if (this.#isCalm) return;
     const told = this.buyers.filter((buyer) => buyer.told !== undefined);
-    // A retry with an earlier key gets that key's order, or else starts a new attempt.
+    // A retry with an earlier idempotency key gets that key's order, or else starts a new attempt.
     const earlier = told.length > 0 && this.prng.chance(0.1) ? this.pick(told) : undefined;
     const key = earlier?.key ?? `buyer ${this.buyers.length}`;
     const others = this.buyers.filter((buyer) => buyer.key === key);

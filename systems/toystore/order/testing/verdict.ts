@@ -15,7 +15,7 @@ export function orderViolationsOf(schedule: OrderSimulation): string[] {
   ];
 }
 
-/** Checks that the stock taken equals the stock ordered. */
+/** Checks that the stock reserved at the catalog equals the quantity ordered. */
 function stockProblems({ ledger }: OrderSimulation, { orders }: OrderBook): string[] {
   const left = new Map(Object.entries(initialStock));
   for (let number = 0; number < orders.length; number++) {

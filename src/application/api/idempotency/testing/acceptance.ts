@@ -34,7 +34,7 @@ const payments = (idempotencyRetentionMs?: number) =>
     },
   });
 
-/** Tests the guarantees of idempotency keys on a database engine. */
+/** Tests the guarantees of idempotency keys on the given database (SQLite or PostgreSQL). */
 export function defineIdempotencyTests(database: () => Promise<TestPlace>): void {
   let shop: TestServices;
   beforeAll(async () => {

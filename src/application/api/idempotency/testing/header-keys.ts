@@ -44,7 +44,7 @@ const orders = implement(Orders, {
   },
 });
 
-/** Tests `idempotencyKey: 'header'` on a database engine. */
+/** Tests `idempotencyKey: 'header'` on the given database (SQLite or PostgreSQL). */
 export function defineIdempotencyHeaderTests(database: () => Promise<TestPlace>): void {
   describe('with the key in a header', () => {
     let app: TestServices;

@@ -17,7 +17,9 @@ export interface DocumentedOperation {
   >;
 }
 
-/** Judges responses by an OpenAPI document alone, with a validator that knows nothing of the contract. */
+/**
+ * Validates responses against an OpenAPI document alone, with a validator that knows nothing of the contract.
+ */
 export class OpenApiValidator {
   readonly operations: readonly (DocumentedOperation & {
     readonly method: string;

@@ -16,8 +16,8 @@ export interface BlackHoleOptions {
 }
 
 /**
- * One of three instances accepts and never responds: its process is stopped. GETs and POSTs are made by two
- * callers, so that neither learns from the other's.
+ * One of three instances accepts connections but never responds, because its process is stopped. GETs and
+ * POSTs use separate clients, so that neither client learns from the other's failures.
  */
 export async function blackHoleScenario({ begins, lastsMs, perS }: BlackHoleOptions) {
   const fleet = await InstanceFleet.start(3);

@@ -20,7 +20,10 @@ export interface ChainRequest {
   readonly timeoutMs: number;
 }
 
-/** A -> B -> C -> D, found through a registry, all in processes of their own; and a client of A. */
+/**
+ * A call chain A -> B -> C -> D, with each service in its own process and discovered through a registry, plus
+ * a client of A.
+ */
 export class ServiceChain {
   readonly ledger = new RequestLedger();
   readonly #programs: IpcChildProcess[] = [];

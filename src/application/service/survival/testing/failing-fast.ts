@@ -24,7 +24,7 @@ export interface FastFailureScenarioOptions {
   readonly perS: number;
 }
 
-/** One of three instances responds with 500 within a millisecond: it is the quickest of them. */
+/** One of three instances responds with 500 within a millisecond, which makes it the fastest instance. */
 export async function fastFailureScenario({ delayMs, lastsMs, perS }: FastFailureScenarioOptions) {
   const fleet = await InstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
   try {

@@ -26,7 +26,10 @@ export interface FlappingOptions {
   readonly perS: number;
   /** The response time. With the rate, it sets how many requests are in flight at a kill. */
   readonly delayMs: number;
-  /** p2c avoids an instance after a failure, while round-robin keeps sending it its share. */
+  /**
+   * `p2c` (power of two choices) avoids an instance after a failure, while round-robin keeps sending that
+   * instance its share of the calls.
+   */
   readonly balance: 'p2c' | 'round-robin';
 }
 

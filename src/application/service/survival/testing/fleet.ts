@@ -51,7 +51,7 @@ export class InstanceProcess {
     await this.#running.heard((message) => message.type === 'changed' && message.turn === turn);
   }
 
-  /** Its port stays open: the kernel accepts connections, and nothing responds. */
+  /** Suspends the process. Its port stays open: the kernel accepts connections, and nothing responds. */
   stop(): void {
     this.#running.signal('SIGSTOP');
   }

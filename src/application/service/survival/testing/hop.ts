@@ -28,7 +28,7 @@ interface Work {
   readonly via: CallTransport;
   readonly how: LastServiceBehaviour;
   readonly id: string;
-  /** Calls back when the caller leaves. */
+  /** Calls back when the caller disconnects. */
   onLeft(left: () => void): void;
 }
 
@@ -75,7 +75,7 @@ async function finish({ how, onLeft }: Work): Promise<string> {
   if (how === 'dawdle') {
     // The handler ends only when its caller disconnects, which is what the test observes.
     await new Promise<void>((resolve) => onLeft(resolve));
-    // This runs after the ledger has recorded that the caller left.
+    // This runs after the request log has recorded that the caller disconnected.
     throw new HoldfastError('cancelled', 'Nobody waits for it any more.');
   }
   return 'done';

@@ -20,7 +20,7 @@ export interface LoadOptions {
   readonly perS: number;
   /**
    * Calls that are due wait while this many are in flight. After a stall of this process the backlog would
-   * otherwise leave in one burst, and the caller's own in-flight limit would shed a part of it.
+   * otherwise be sent in one burst, and the client's own in-flight limit would shed some of those calls.
    */
   readonly inFlightMax?: number | undefined;
   /** GET by default. */
@@ -56,7 +56,7 @@ export class LoadGenerator {
     return this.samples;
   }
 
-  /** For how long it has been sending. */
+  /** How long the generator has been sending calls. */
   get lastedMs(): number {
     return (this.#stoppedAtMs ?? epochMs()) - this.startedAtMs;
   }

@@ -20,7 +20,7 @@ export interface OutageOptions {
   readonly perS: number;
 }
 
-/** All three instances are killed; later one of them is back. */
+/** All three instances are killed, and later one of them is restarted. */
 export async function outageScenario({ downMs, perS }: OutageOptions) {
   const fleet = await InstanceFleet.start(3);
   try {

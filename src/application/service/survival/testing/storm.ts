@@ -52,7 +52,10 @@ export async function failureStormScenario({ trouble, lastsMs, perS }: FailureSt
       seen,
       /** The number of attempts that the retry budget allows, not counting its initial balance. */
       allowed,
-      /** Retries of unsent requests cost no budget while another instance is out of backoff. */
+      /**
+       * The maximum number of retries outside the retry budget. Retrying an unsent request costs no budget
+       * while some other instance is not in backoff.
+       */
       freeMax: fleet.instances.length * Math.ceil(1 + shorterPauses + lastedMs / pauseMaxMs),
     };
     printResults(`a service that ${trouble}`, {

@@ -12,7 +12,7 @@ export function openBrowser(): Promise<Browser> {
   });
 }
 
-/** Returns the page's accessibility violations (WCAG 2.2, AA) and their locations. */
+/** Returns the web page's accessibility violations (WCAG 2.2, AA) and the elements where they occur. */
 export async function barriersOf(page: Page, colorScheme: 'light' | 'dark'): Promise<string[]> {
   await page.emulateMedia({ colorScheme });
   const rules = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];

@@ -22,7 +22,7 @@ const parentOf = (saga, options) =>
     .local('open', noting('open'))
     .each('files', { saga, items: ({ input }) => range(input), concurrency: 1, ...options });
 
-/** Tests `each`, `repeat` and `child` on a database engine. */
+/** Tests `each`, `repeat` and `child` on one kind of database (SQLite or PostgreSQL). */
 export function defineChildSagaTests(newPlace) {
   async function open(parent, others) {
     const start = await openTransactionFixture(newPlace, ['shop']);

@@ -1,4 +1,4 @@
-// The service of the soak test. No constraint hides a repeated effect.
+// The service of the soak test. Its tables have no unique constraint that would hide a duplicated effect.
 
 import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import { HoldfastError } from '../../../../foundation/std/index.ts';

@@ -3,9 +3,9 @@ import type { UpstreamEndpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
 /**
- * Picks the instance with the fewest calls in flight for its weight, and breaks ties at random, so that light
- * instances get their share when all are idle. It scans all instances, and all callers pick the same idle
- * one, so it suits few callers or long calls.
+ * Picks the instance with the fewest calls in flight relative to its weight, and breaks ties at random, so
+ * that low-weight instances get their share when all are idle. It scans all instances, and all callers pick
+ * the same idle instance, so it suits few callers or long calls.
  */
 export class LeastInFlight implements Balancer {
   readonly #prng: Prng;

@@ -6,8 +6,8 @@ import type { Balancer } from './balancer.ts';
 /**
  * Consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam 2018): a key's calls go to the first
  * instance clockwise that has less than 1.25 times its fair share of the calls in flight. Ineligible
- * instances are skipped but stay on the ring, so they get their keys back. A call without a key uses
- * `others`.
+ * instances are skipped but stay on the ring, so they get their keys back. A call without a key uses the
+ * fallback balancer `others`.
  */
 export class RingHash implements Balancer {
   readonly #ring = new HashRing();

@@ -27,7 +27,7 @@ export class ChangeFeed {
       host,
       address,
       onUp: (connection) => {
-        // A failure has already ended the connection, and the link opens another.
+        // A Redis failure has already closed the connection, and the reconnecting client opens another.
         this.#follow(connection).catch((error) => connection.fail(error));
       },
     });
@@ -51,8 +51,8 @@ export class ChangeFeed {
       const from = revision();
       const changes = from === undefined ? undefined : await leases.follow(connection, from);
       if (changes !== undefined && this.#link.state === connection) onChanges(changes);
-      // Wait for the mirror to reload, because changes that it cannot apply would otherwise be fetched again
-      // in a busy loop.
+      // Wait for the local copy of the instance list to reload, because changes that it cannot apply would
+      // otherwise be fetched again in a busy loop.
       if (changes?.length !== 0 && revision() === from) await after(host.clock, limits.tickMs);
     }
   }

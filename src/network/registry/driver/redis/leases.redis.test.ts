@@ -191,7 +191,7 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
       await tests.set(clockKey, String(wallMs));
       await leases.tick(connection, 'run');
     }
-    // Only 901 ms of the lease have counted as elapsed.
+    // The clock's jump is ignored, so only 901 ms of the lease have counted as elapsed.
     expect((await leases.load(connection, 'run')).outcome.instances).toHaveLength(1);
     await tests.set(clockKey, String(1_000_000_001_000));
     await leases.tick(connection, 'run');

@@ -17,7 +17,10 @@ type Report = Extract<StoreEvent, { type: 'began' }> | LeasesReport;
 export interface ScriptReply<Outcome> {
   readonly word: StoreStatus;
   readonly held: Held | undefined;
-  /** Events in the store since the last call, delivered to the next caller. */
+  /**
+   * The events that occurred in the store since the last script call. Whichever registry calls next receives
+   * them.
+   */
   readonly reports: readonly Report[];
   readonly outcome: Outcome;
 }

@@ -7,7 +7,7 @@ export interface RedisScript {
   readonly sha: string;
 }
 
-/** @internal The outcome of a script other than the store's own. */
+/** @internal The outcome of a script that another component runs on the registry store's Redis connection. */
 export type ScriptOutcome =
   | { readonly result: 'answered'; readonly answer: unknown }
   | {

@@ -48,7 +48,8 @@ export class FakeDockerHost {
     fs.writeFileSync(join(this.#folder, 'bin/docker'), docker, { mode: 0o755 });
     await runProgram('cp', ['-r', ...files.split(' '), this.project], { cwd: repositoryRoot });
     fs.symlinkSync(join(repositoryRoot, 'node_modules'), join(this.project, 'node_modules'));
-    // The engine is PID 1 of its namespaces, so no process outlives it. It exits when its stdin closes.
+    // The fake Docker Engine is PID 1 of its namespaces, so no process outlives it. It exits when its stdin
+    // closes.
     const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
     const main = [process.execPath, join(import.meta.dirname, 'main.ts'), this.#folder];
     const engine = spawn('unshare', [...namespaces, 'catatonit', '--', ...main], {

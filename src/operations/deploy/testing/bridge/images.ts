@@ -4,7 +4,7 @@ import { delimiter, dirname, join } from 'node:path';
 
 /** A stand-in for an image: this machine's `/usr`, with the settings of the real image. */
 export interface FakeDockerImage {
-  /** Its one user besides root, who owns `owned`. */
+  /** The image's only user besides root. This user owns the folders in `owned`. */
   readonly account: { readonly name: string; readonly uid: number };
   readonly user: string;
   readonly env: readonly string[];
@@ -52,8 +52,8 @@ function engineImage(program: string, volume: string): FakeDockerImage {
 }
 
 /**
- * Imitates the image of the repository's Dockerfile. Containers share a compile cache instead of its warm-up
- * step.
+ * Imitates the image of the repository's Dockerfile. Instead of running the Dockerfile's cache warm-up, the
+ * containers share one compile cache.
  */
 function projectImage(project: string): FakeDockerImage {
   const dockerfile = fs.readFileSync(join(project, 'Dockerfile'), 'utf8').replaceAll('\\\n', '');

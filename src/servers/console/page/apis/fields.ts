@@ -9,7 +9,7 @@ export interface InputFormField {
   readonly type: string;
   /** The only values that are allowed, as JSON unless the type is a string. */
   readonly choices: readonly string[] | undefined;
-  /** The default as JSON, or the format. */
+  /** The hint shown in the field: its default value as JSON, or its schema format. */
   readonly hint: string | undefined;
 }
 

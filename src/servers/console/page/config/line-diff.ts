@@ -1,4 +1,4 @@
-/** A line of two texts that are compared. */
+/** One line in the diff between two texts. */
 export interface DiffLine {
   /** `was` marks a line that is only in the earlier text, and `is` one that is only in the later text. */
   readonly kind: 'same' | 'was' | 'is';
@@ -7,7 +7,10 @@ export interface DiffLine {
   readonly number: number | undefined;
 }
 
-/** With more differing lines than this in each text, all count as replaced: such a diff is unreadable. */
+/**
+ * If both texts have more differing lines than this, all of those lines are reported as replaced, since a
+ * minimal diff would be unreadable anyway.
+ */
 const comparedMax = 1_000;
 
 /** Computes a minimal line diff, using the longest common subsequence. */

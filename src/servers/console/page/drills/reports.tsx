@@ -3,7 +3,10 @@ import { useConsoleFetch } from '../live/use-response.ts';
 import { formatCount, formatDuration } from '../parts/format.ts';
 import { ScrollableTable } from '../parts/table.tsx';
 
-/** The last verdict of each drill. A change of `newestMs`, the time of the latest, reloads the list. */
+/**
+ * Lists the last verdict of each drill. The list reloads when `newestMs`, the time of the latest verdict,
+ * changes.
+ */
 export function DrillReports({ newestMs }: { readonly newestMs: number }) {
   const { data } = useConsoleFetch<{ readonly reports: readonly DrillReportSummary[] }>(
     '/api/reports',

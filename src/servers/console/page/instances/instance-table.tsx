@@ -17,7 +17,7 @@ import { ScrollableTable } from '../parts/table.tsx';
 
 const columns = ['Instance', 'State', 'Requests/s', 'Errors', 'p99', 'In flight', 'CPU', 'Memory'];
 
-/** Shows each instance's metrics, its callers' view of it, and its actions. */
+/** Shows each instance's metrics, its health as seen by its callers, and the actions available for it. */
 export function InstanceTable({
   rows,
   atMs,
@@ -25,7 +25,7 @@ export function InstanceTable({
   readonly rows: readonly InstanceRow[];
   readonly atMs: number;
 }) {
-  // Actions apply to the live state only.
+  // Actions are available only in the live view, not while a past time is shown.
   const isLive = useObservable(displayedTimeMs) === undefined;
   return (
     <ScrollableTable className="instances" columns={[...columns, isLive ? 'Actions' : '']}>
@@ -36,7 +36,10 @@ export function InstanceTable({
   );
 }
 
-/** Rounds the time to the row's resolution, so that only rows that show seconds render every second. */
+/**
+ * Rounds the time to the precision that the row displays, so that only rows that show seconds are re-rendered
+ * every second.
+ */
 function roundedMs(row: InstanceRow, atMs: number): number {
   const sinceMs = Date.parse(row.since) || 0;
   const isHealthy = instanceHealthOf(row, atMs) === 'ready' && row.doubts.length === 0;
@@ -134,7 +137,7 @@ function actionsFor({ role, state, host }: InstanceRow): readonly ProcessAction[
   if (state === 'stopped') return ['start'];
   if (state === 'paused') return ['resume', 'kill'];
   if (state === 'ejected') return ['restore', ...running];
-  // The other servers are not discovered through the registry, so they cannot be ejected.
+  // Only services are discovered through the registry, so processes with any other role cannot be ejected.
   return state === 'ready' && role === 'service' ? ['eject', ...running] : running;
 }
 

@@ -13,7 +13,10 @@ export const lastActionNotice = observableValue<ActionResultNotice | undefined>(
 /** Counts the actions that succeeded. Polled data is reloaded after each. */
 export const succeededActionCount = observableValue(0);
 
-/** Sends an action, and shows `confirmation` or the failure as the notice. A failure yields undefined. */
+/**
+ * Posts an action to the console server, and shows `confirmation` or the error message as a notification.
+ * Resolves to undefined on failure.
+ */
 export async function postConsoleAction<Body>(
   path: string,
   body = {},

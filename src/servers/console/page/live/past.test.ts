@@ -19,7 +19,7 @@ const known = (): (number | null | undefined)[] =>
 it("merges the console's history into the gaps of the page's history", () => {
   for (const atMs of [1_000, 2_000, 9_000]) recordSnapshot({ atMs, tables: tablesAt(atMs) });
   expect(known()).toEqual([1_000, 2_000, 9_000]);
-  // The console restarted after the first second, and has moments that the page has not seen.
+  // The console server restarted after the first second, and has snapshots that the browser has not seen.
   const deltas = [3_000, 8_000].map((atMs) => {
     const { services } = tablesAt(atMs);
     return { atMs, set: { services }, gone: {} };

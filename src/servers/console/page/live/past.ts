@@ -56,7 +56,8 @@ export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<Recen
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
   const since = moments;
   const sinceMetrics = metrics;
-  // The page's older history is kept, because a restarted console has less than the page.
+  // The browser keeps its older snapshots, because a restarted console server has less history than the
+  // browser.
   moments = moments.filter(({ atMs }) => atMs < firstMs);
   metrics = metrics.filter(({ atMs }) => atMs < firstMs);
   let moment: ConsoleSnapshot = { atMs: firstMs, tables };

@@ -6,8 +6,8 @@ import { type ConsoleSnapshot, liveSnapshot, loadHistory, recordSnapshot } from 
 import { isPageVisible } from './seen.ts';
 
 /**
- * `refused`: the token has changed. `full`: too many pages are open. `alone`: the console responds, but
- * `holdfast up` does not.
+ * `refused`: the access token has changed. `full`: too many browser clients are connected. `alone`: the
+ * console responds, but `holdfast up` does not.
  */
 export type ConnectionStatus = 'connecting' | 'live' | 'lost' | 'refused' | 'full' | 'alone';
 
@@ -44,7 +44,8 @@ function open(): EventSource {
   });
   on('drill', ({ isAll, events }) => drillEvents.set(isAll ? events : [...drillEvents.get(), ...events]));
   on('platform', ({ isThere }) => connectionStatus.set(isThere ? 'live' : 'alone'));
-  // Once the server has given a reason for ending the stream, the error that follows must not replace it.
+  // Set when the server reports that it has too many clients, so that the connection error that follows does
+  // not overwrite that status.
   let isFull = false;
   on('full', () => {
     isFull = true;

@@ -26,7 +26,10 @@ const contentOf = ({ timeMs, instance, body }: LogSearchHit): string => `${timeM
 
 /** Returns the lines that match a filter, latest first, and adds new ones while following. */
 export function useLogLines(filter: string, range: string, isFollowed: boolean): LoadedLogLines {
-  /** Counts how often the live tail was opened. Each time, the earlier lines have to be queried again. */
+  /**
+   * Counts how often the live tail was opened. Each time it opens, the log lines from before that moment have
+   * to be queried again.
+   */
   const [tails, setTails] = useState(0);
   const { data, trouble, isLoading } = useConsoleFetch<Pick<LogPage, 'records'>>(
     `/api/telemetry/logs?${range}&limit=${limits.logLines}`,

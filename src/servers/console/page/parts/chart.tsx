@@ -17,7 +17,7 @@ interface ChartProps
   readonly series: readonly Series[];
   readonly marks: readonly ChartAnnotation[];
   readonly height?: number;
-  /** Shows the maximum in the legend. Screen readers always get it. */
+  /** Shows the maximum value in the legend. It is announced to screen readers regardless of this setting. */
   readonly showsPeak?: boolean;
 }
 
@@ -60,7 +60,7 @@ export function Chart(props: ChartProps) {
 const drawnOf = ({ tone, values }: Series): Series['values'] =>
   tone !== 'bad' || values.some(Boolean) ? values : values.map(() => null);
 
-/** Draws the annotations. Each label may extend up to the next one. */
+/** Draws the annotations. Each label may extend up to the next annotation. */
 function Marks({ marks, fromMs, toMs }: Pick<ChartProps, 'marks' | 'fromMs' | 'toMs'>) {
   const within = marks.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
   const share = (ms: number): string => `${(100 * ms) / (toMs - fromMs)}%`;

@@ -18,7 +18,7 @@ export function formatDuration(ms: number | null | undefined): string {
   return ms < 60_000 ? `${tenths(ms / 1_000)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
-/** Formats a share as a percentage. One that is not 0 is never shown as 0. */
+/** Formats a fraction as a percentage. A nonzero fraction is never shown as 0. */
 export function formatPercent(share: number): string {
   if (share === 0 || Number.isNaN(share)) return '0 %';
   if (share < 0.001) return '<0.1 %';

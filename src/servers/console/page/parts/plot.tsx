@@ -6,10 +6,10 @@ import { useElementSize } from './size.ts';
 
 /** How a plot looks. It is read once. */
 export interface PlotStyle {
-  /** One for each list of values. */
+  /** The series options, one entry for each list of values. */
   readonly series: readonly uPlot.Series[];
   readonly show: (value: number) => string;
-  /** The minimum top of the scale, so that small values look small. */
+  /** The smallest upper bound of the y-axis, so that small values look small. */
   readonly topMin: number;
   /** Called with the index of the time under the cursor, on any plot. Omit it to hide the cursor. */
   readonly onPoint?: (index: number | undefined) => void;
@@ -111,7 +111,10 @@ function optionsOf({ series, show, topMin, onPoint }: PlotStyle): uPlot.Options 
   };
 }
 
-/** Rounds up to 1, 2, 3, 4, 6, 8, 10, 20 and so on, whose halves are round too. */
+/**
+ * Rounds the y-axis maximum up to 1, 2, 3, 4, 6, 8, 10, 20 and so on, so that the axis midpoint is a round
+ * number too.
+ */
 function roundTop(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
   return power * ([1, 2, 3, 4, 6, 8].find((step) => step * power >= value) ?? 10);

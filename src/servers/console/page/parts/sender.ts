@@ -1,8 +1,8 @@
 import type { TelemetrySource } from '../../../collector/records.ts';
 
 /**
- * Holdfast's instances are named after their service, whereas OpenTelemetry's SDKs name an instance with a
- * UUID.
+ * Returns a display name for a telemetry source. The service name is prepended unless the instance name
+ * starts with it: Holdfast names instances after their service, whereas OpenTelemetry's SDKs use a UUID.
  */
 export const telemetrySourceLabelOf = ({
   service,

@@ -51,8 +51,9 @@ export function describeInstanceChoice({ fields }: SpanSearchHit): string | unde
 }
 
 /**
- * Builds a curl command that repeats the request, without body and query, which traces do not record. It is
- * pasted into a shell, and any sender of traces controls its parts.
+ * Builds a curl command that repeats the request, without body and query, which traces do not record. Its
+ * parts are untrusted input, because any sender of traces controls them and the user pastes the command into
+ * a shell.
  */
 export function curlCommandOf(
   spans: readonly SpanSearchHit[],

@@ -4,11 +4,11 @@ import { metricByPeer } from './replicas.ts';
 /** A database server, as the instances of one service see it. */
 export interface DatabaseServer {
   readonly name: string;
-  /** More than one while the instances disagree. */
+  /** The server's reported roles. There are several while the instances disagree about its role. */
   readonly roles: readonly string[];
   readonly lagMs: number | undefined;
   readonly lagBytes: number | undefined;
-  /** The number of reads since `earlier`. */
+  /** The number of reads since the earlier snapshot that was passed to `databaseServersOf`. */
   readonly reads: number;
 }
 

@@ -21,7 +21,7 @@ export function replicaGroupsOf(
     .map(([service, replicas]) => ({ service, replicas }));
 }
 
-/** A group, and the snapshot in which it is shown. */
+/** A replica group, and the console snapshot that is being displayed. */
 export interface ReplicaGroupProps extends ReplicaGroup {
   readonly shown: ConsoleSnapshot;
 }
@@ -50,7 +50,10 @@ export type VersionVector = ReadonlyMap<string, number>;
 export const versionVectorOf = (replica: InstanceRow | undefined): VersionVector =>
   new Map(replica === undefined ? [] : metricByPeer(replica, 'store.applied'));
 
-/** Counts the writes of an incarnation that some replica had earlier, and this one still lacks. */
+/**
+ * Counts the writes of an incarnation that some replica had at an earlier time and that the given replica
+ * still lacks.
+ */
 export function missingWriteCount(
   vector: VersionVector,
   earlier: readonly VersionVector[],

@@ -14,7 +14,7 @@ import {
  * lacks it.
  */
 const inFlightMs = 2_000;
-/** How far back to search for the latest full snapshot before that time. */
+/** How far back to search for the latest full snapshot that is at least `inFlightMs` old. */
 const lookBackMs = 20_000;
 
 /**

@@ -107,7 +107,7 @@ function columnsOf(
     const callers = edges.filter((edge) => edge.service === service && !path.includes(edge.caller));
     const before = callers.map(({ caller }) => visit(caller, [...path, service]));
     const column = Math.max(-1, ...before) + 1;
-    // A service without callers goes into the column of those that the gateway calls.
+    // A service without callers goes into the same column as the services that the gateway calls.
     const placed =
       callers.length === 0 && service !== 'gateway' && services.includes('gateway') ? 1 : column;
     columns.set(service, placed);
@@ -127,7 +127,7 @@ function bandsOf(services: readonly string[], edges: readonly ServiceCallTraffic
     const band = [...mine.flat(), service];
     bands.splice(0, bands.length, ...bands.filter((each) => !mine.includes(each)), band);
   }
-  // The gateway calls into all bands, and is placed next to the first.
+  // The gateway calls services in every horizontal band of the map, and is placed next to the first band.
   const gateway = bands.findIndex((band) => band.includes('gateway'));
   const [alone] = gateway < 0 ? [] : bands.splice(gateway, 1);
   if (alone !== undefined) bands[0] = [...alone, ...(bands[0] ?? [])];

@@ -9,7 +9,9 @@ interface TreeProps {
 export const sagaPagePathOf = (service: string, id: string): string =>
   `/transactions?${new URLSearchParams({ service, id })}`;
 
-/** The progress of each step that has children, with some of them and their own children. */
+/**
+ * Shows the progress of each saga step that has child sagas, and recursively lists some of those child sagas.
+ */
 export function ChildSagaTree({ saga, service }: TreeProps) {
   return saga.steps.map(
     ({ name, children }) =>

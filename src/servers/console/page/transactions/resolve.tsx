@@ -7,7 +7,10 @@ export interface OperatorAction {
   readonly body: object;
 }
 
-/** An operator's decision, which cannot be undone and so needs a reason. */
+/**
+ * The form in which an operator resolves a transaction manually. The decision cannot be undone, so a reason
+ * is required.
+ */
 export function ResolveTransactionForm({ choices }: { readonly choices: readonly OperatorAction[] }) {
   const [reason, setReason] = useState('');
   const act = async ({ path, body }: OperatorAction): Promise<void> => {

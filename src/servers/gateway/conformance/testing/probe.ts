@@ -62,7 +62,8 @@ export async function sendConformanceProbe(
   const final = status.filter((each) => each >= 200);
   const next = isAnswered ? 'answered' : connection.isClosed ? 'closed' : 'waits';
   connection.socket.destroy();
-  // Send one more request as a barrier: once it completes, everything that the subject forwarded has arrived.
+  // Send one more request as a barrier: once it completes, everything that the server under test forwarded
+  // has arrived.
   await sendBarrierRequest(subject);
   return {
     status: isAnswered ? final.slice(0, -1) : final,

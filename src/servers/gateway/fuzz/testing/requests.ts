@@ -21,8 +21,8 @@ interface ReceivedRequest {
 }
 
 /**
- * Fuzzes with mutated requests. Node's own parser reads what is forwarded and echoes it, which reveals
- * requests that the two parse differently, and misrouted responses.
+ * Fuzzes with mutated requests. The upstream parses each forwarded request with Node's own parser and echoes
+ * it. This reveals requests that the gateway and Node parse differently, and misrouted responses.
  */
 export class RequestFuzzer implements FuzzTarget {
   readonly #heard: ReceivedRequest[] = [];

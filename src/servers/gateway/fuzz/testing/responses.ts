@@ -84,7 +84,7 @@ export class ResponseFuzzer implements FuzzTarget {
     let asked = '';
     socket.on('data', (bytes) => {
       asked += bytes.toString('latin1');
-      // No request of the gateway has a body here.
+      // In this fuzzer the forwarded requests have no body, so each ends at a blank line.
       for (let end = asked.indexOf('\r\n\r\n'); end >= 0; end = asked.indexOf('\r\n\r\n')) {
         const [, target = ''] = asked.split(' ', 2);
         asked = asked.slice(end + 4);

@@ -34,7 +34,7 @@ export class GatewayMemoryFixture {
     const routes = [{ prefix: '/up', service: 'up', bodyBytesMax: 4 * 1024 ** 3 }];
     const gateway = gatewayProcess(`http://127.0.0.1:${port}`, {
       routes,
-      // The upstream shares its process with all the clients.
+      // The timeout is long, because the upstream shares its process with all the clients.
       defaults: { rateLimit: false, attemptTimeoutMs: 30_000 },
       services: { up: { inFlightMax: 1_024 } },
     });
@@ -79,7 +79,7 @@ export class GatewayMemoryFixture {
 
   #keep(socket: Socket): void {
     this.#sockets.add(socket);
-    // A failure shows as missing data.
+    // Socket errors are ignored here, because the test detects them as missing data.
     socket.on('error', () => {});
     socket.on('close', () => this.#sockets.delete(socket));
   }

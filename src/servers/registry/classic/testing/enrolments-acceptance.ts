@@ -18,7 +18,7 @@ export function testRegistration(port: number, incarnation = 'i1'): StoredRegist
   return { service: 'authen', id: `authen@${host}:${port}`, host, port, incarnation };
 }
 
-/** The behaviour that every implementation of Enrolments must have in the absence of failures. */
+/** The behaviour that every `RegistrationStore` must have in the absence of failures. */
 export function registrationStoreAcceptance(
   name: string,
   make: () => Promise<RegistrationStoreFixture>,
@@ -89,7 +89,10 @@ export function registrationStoreAcceptance(
   });
 }
 
-/** Checks the enrolment limit. It is separate because a thousand writes to a disk are slow. */
+/**
+ * Checks the limit on the number of registrations. It is a separate check because a thousand writes to a disk
+ * are slow.
+ */
 export async function checkRegistrationLimit({
   enrolments,
   settle,
@@ -103,7 +106,7 @@ export async function checkRegistrationLimit({
   expect(await settle(enrolments.add(testRegistration(5000)))).toEqual({ result: 'added' });
 }
 
-/** Lists the enrolments, sorted by port. */
+/** Lists the stored registrations, sorted by port. */
 export async function listStoredRegistrations({
   enrolments,
   settle,

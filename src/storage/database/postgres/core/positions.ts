@@ -26,7 +26,10 @@ export class WalPositionHistory {
     if (this.#positions.push(position) > this.#lengthMax) this.#positions.shift();
   }
 
-  /** The least that a replica must have replayed to hold everything committed before `sinceMs`. */
+  /**
+   * Returns the lowest WAL position that a replica must have replayed to hold everything committed before
+   * `sinceMs`.
+   */
   requiredFor(sinceMs: number): WalPosition | undefined {
     const index = this.#positions.findLastIndex(({ requestedAtMs }) => requestedAtMs < sinceMs);
     return this.#positions[index + 1];

@@ -10,7 +10,10 @@ interface Loss {
 /** The ReadyForQuery message with which the server ends a transaction. */
 const transactionEnded = 'Z\0\0\0\x05I';
 
-/** A TCP proxy in front of one PostgreSQL server, which loses what a network can lose. */
+/**
+ * A TCP proxy in front of one PostgreSQL server, which injects network faults such as lost messages and
+ * broken connections.
+ */
 export class FaultyProxy {
   readonly #target: URL;
   readonly #server: Server;

@@ -4,11 +4,14 @@ import { operationCodes } from '../operation.ts';
 import type { HistoryColumns } from '../recorder.ts';
 
 export interface DecodedOperation {
-  /** A `stand-in` is a placeholder for the unknown delete that an empty read saw. */
+  /** A `stand-in` is a placeholder for the unknown delete that a not-found read saw. */
   readonly type: 'put' | 'delete' | 'read' | 'stand-in';
   readonly isAcknowledged: boolean;
   readonly key: number;
-  /** The earlier operations of the session, except unknown writes. A final state follows all operations. */
+  /**
+   * The earlier operations of the session, except writes with an unknown outcome. A replica's final state
+   * follows all operations.
+   */
   readonly before: readonly number[];
 }
 

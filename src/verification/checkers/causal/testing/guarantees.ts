@@ -6,8 +6,9 @@ import { happensBefore } from './reference.ts';
 import type { BinaryRelation } from './relation.ts';
 
 /**
- * A reference implementation of the session guarantees (Terry et al., 1994). It finds those that are violated
- * by reads of a value overwritten in their causal past, and shares only the history with the checker.
+ * A reference implementation of the session guarantees (Terry et al., 1994). It finds the guarantees that are
+ * violated by reads of a value overwritten in their causal past, and shares only the history with the
+ * checker.
  */
 export class SessionGuarantees {
   readonly #recorded: readonly RecordedOperation[];

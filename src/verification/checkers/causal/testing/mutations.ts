@@ -10,7 +10,10 @@ export interface CausalHistoryMutation {
   readonly kind: ViolationKind;
   /** Yields every variant of the history with this mutation. */
   changed(operations: readonly RecordedOperation[]): Iterable<readonly RecordedOperation[]>;
-  /** Whether this is the only violation in a changed history, for mutations that cannot guarantee it. */
+  /**
+   * Whether the intended violation is the only violation in a mutated history. It is needed for mutations
+   * that cannot guarantee that.
+   */
   isFit?(operations: readonly RecordedOperation[]): boolean;
 }
 

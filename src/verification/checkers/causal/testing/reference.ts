@@ -14,7 +14,7 @@ import { BinaryRelation } from './relation.ts';
  * what a read saw is the last write of the key in its past. Shares nothing with the checker but the history.
  */
 
-/** Whether the history is causally consistent for some choice of the deletes that its empty reads saw. */
+/** Whether the history is causally consistent for some choice of the deletes that its not-found reads saw. */
 export function isCausallyConsistent(history: CausalHistory): boolean {
   const { operations, source, isWellFormed } = decodeHistory(history);
   const tryFrom = (first: number, chosen: readonly number[]): boolean => {
@@ -42,8 +42,8 @@ export function passesReferenceChecker(history: CausalHistory): boolean {
 }
 
 /**
- * Returns the source of each read of a well-formed history, including the deletes that empty gets must have
- * seen. Returns undefined if such a get has no possible source, or the causal order has a cycle.
+ * Returns the write that each read of a well-formed history saw, including the deletes that not-found reads
+ * must have seen. Returns undefined if no write can explain such a read, or the causal order has a cycle.
  */
 export function resolveReadSources(history: CausalHistory): readonly number[] | undefined {
   const { operations, source } = decodeHistory(history);
@@ -76,7 +76,8 @@ function isConsistent({ operations, source }: HistoryWithReadsFrom): boolean {
     for (const write of writesBefore(operations, past, read)) {
       if (write === saw) continue;
       if (saw === readFromInitialState) return false;
-      // A stand-in is not ordered before a delete that a read saw, because it may represent that same delete.
+      // A placeholder for an unknown delete is not ordered before a delete that a read saw, because it may
+      // represent that same delete.
       if (operations[write]?.type === 'stand-in' && operations[saw]?.type !== 'put') continue;
       order.add(write, saw);
     }
@@ -84,7 +85,7 @@ function isConsistent({ operations, source }: HistoryWithReadsFrom): boolean {
   return order.closure().isIrreflexive();
 }
 
-/** Adds a placeholder delete for each empty read that more than one delete could explain. */
+/** Adds a placeholder delete for each not-found read that more than one delete could explain. */
 function withStandIns({ operations, source }: HistoryWithReadsFrom): HistoryWithReadsFrom {
   const open = unsettled({ operations, source }, happensBefore({ operations, source }));
   const standIns = open.map(

@@ -2,9 +2,9 @@ import type { Model } from '../model.ts';
 import type { TimedOperation } from '../operation.ts';
 
 /**
- * A brute-force check of linearizability, for small histories of one part. It tries every order that respects
- * real time, with and without the operations that have no response. It shares only the model's steps with the
- * checker.
+ * A brute-force check of linearizability, for small histories with a single partition. It tries every order
+ * that respects real time, with and without the operations that have no response. It shares only the model's
+ * `step` function with the checker.
  */
 export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -93,9 +93,9 @@ export function batchRaceChecks(
 }
 
 /**
- * Checks that when a batch overlaps a call, the next batch catches up, so that the rows match some serial
- * order. The call is paused before its commit while a second call overtakes it, whose row may advance the
- * batch's cursor past the first call's row.
+ * Checks that when a batch run overlaps a call, the next batch run processes any rows that were missed, so
+ * that the rows match some serial order. The call is paused before its commit while a second call commits,
+ * whose row may advance the batch's cursor past the first call's row.
  */
 const catchesUp =
   (race: BatchRace): ExplorationCheck =>

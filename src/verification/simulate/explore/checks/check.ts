@@ -9,7 +9,10 @@ export type AllowedTrialResults = readonly (readonly [label: string, observation
 
 export interface CheckViolation {
   readonly check: CheckName;
-  /** Distinguishes the findings of one check. It names an operation, and sometimes tables. */
+  /**
+   * Distinguishes the findings of one check from each other. It contains the name of an operation, and
+   * sometimes table names.
+   */
   readonly subject: string;
   readonly title: string;
   readonly calls: readonly SimulatedCall[];
@@ -18,8 +21,8 @@ export interface CheckViolation {
 }
 
 /**
- * A check runs trials from a state. It is run again from other states, to confirm a finding and to shrink its
- * history.
+ * A check runs trials (single runs of the calls under test) from a system state. It is run again from other
+ * states, to confirm a finding and to minimize the call sequence that leads to it.
  */
 export type ExplorationCheck = (state: ExploredSystemState) => Promise<CheckViolation | undefined>;
 
@@ -36,7 +39,10 @@ export function describeFaultLocation({ struck }: TrialObservation, namesJob = t
   return `${label}${site}${job}`;
 }
 
-/** The tables in which a result differs from the nearest allowed one; none if it is allowed. */
+/**
+ * Returns the tables in which a result differs from the most similar allowed result. The list is empty if the
+ * result is allowed.
+ */
 export function differingTables(
   comparison: TrialComparator,
   found: TrialObservation,

@@ -32,7 +32,10 @@ const lenient = { ignoresCounters: true };
 const moneyResource = 'charge|pay|payment|payout|transfer|refund|capture|debit|withdrawal|disbursement';
 const movesMoney = new RegExp(`^POST \\S*/(${moneyResource})s?(\\?|$)`, 'i');
 const buys = /^POST \S*\/(purchase|order|shipment|label|booking|subscription)s?(\?|$)/i;
-/** Matches what a provider creates that is harmless to abandon, or that it is usual to repeat. */
+/**
+ * Matches the kinds of resource at an external API that are harmless to abandon or normal to create
+ * repeatedly, such as tokens and sessions.
+ */
 const disposable = /token|session|intent|completion|embedding|upload/i;
 const sendsMessage = /mail|sms|message|notif|push|slack|send/i;
 const tracks = /analytic|track|metric|\blogs?\b|event|hook/i;
@@ -119,8 +122,8 @@ export const faultRecoveryCheck =
   };
 
 /**
- * Whether a cleanup job has dealt with the leftover rows and no row is missing. The application then handles
- * this failure on purpose.
+ * Whether a cleanup job has handled the leftover rows and no row is missing. If so, the application recovers
+ * from this failure by design.
  */
 function wasSwept(comparison: TrialComparator, early: CheckViolation, late: CheckViolation): boolean {
   const earlyRows = comparison.rows(early.found, lenient);
@@ -217,8 +220,8 @@ async function interrupt(
 }
 
 /**
- * Whether an outside request is sent by background work: it follows one commit that enqueues work and one
- * that claims it.
+ * Whether a request to an external API is sent by background work, which shows as one earlier commit that
+ * enqueues the work and another that claims it.
  */
 function sendsInBackground({ points }: TrialObservation): boolean {
   const earlier = points.slice(0, points.findLastIndex(({ kind }) => kind === 'request') + 1);
@@ -226,9 +229,9 @@ function sendsInBackground({ points }: TrialObservation): boolean {
 }
 
 /**
- * Whether a trial has all the delayed jobs and outside requests of a run without faults. If the call ran
- * twice, its handler may still send a request only once, provided that it is a best-effort message or refers
- * to no new row.
+ * Whether a trial has all the delayed jobs and external API requests of a run without faults. If the call ran
+ * twice, its handler may still send a request only once, provided that the request is a best-effort message
+ * or refers to no new row.
  */
 function isComplete(
   comparison: TrialComparator,
@@ -325,14 +328,16 @@ function isAbandoned(comparison: TrialComparator, found: TrialObservation): bool
 }
 
 /**
- * Whether repeats of a POST have created two resources at a provider, of which the application has stored the
- * id of only one. It keeps track of such resources, so the other is a duplicate that it cannot reach.
+ * Whether repeats of a POST have created two resources at an external API, and the application has stored the
+ * id of only one. Since the application does track such resources, the second resource is an orphaned
+ * duplicate.
  */
 function hasOrphanedResource({ added }: TrialObservation, group: readonly ExternalApiEffect[]): boolean {
   const isResource = ({ host, request }: ExternalApiEffect): boolean =>
     request.startsWith('POST') &&
     ![sendsMessage, tracks, disposable].some((pattern) => pattern.test(`${host} ${request}`));
-  // A small number counts only in a column for references, because it may equal another value by chance.
+  // A small number counts as a stored id only if its column holds references, because it may equal an
+  // unrelated value by chance.
   const references = jsonLeavesOf(added).filter(
     ({ path, value }) => String(value).length > 2 || /.id$|ref/i.test(String(path.at(-1))),
   );
@@ -348,15 +353,15 @@ function hasOrphanedResource({ added }: TrialObservation, group: readonly Extern
   );
 }
 
-/** Whether a request pays, or sends a message to a person. */
+/** Whether a request makes a payment or sends a message to a person. */
 export function isPaymentOrNotification({ host, request }: ExternalApiEffect): boolean {
   const target = `${host} ${request}`;
   return movesMoney.test(request) || (sendsMessage.test(target) && !tracks.test(target));
 }
 
 /**
- * Checks an outside request that was repeated. That is a failure only if the request costs money, if it
- * leaves a duplicate resource, if its idempotency key does not prevent the duplicate, or if it sends a
+ * Checks a request to an external API that was repeated. That is a failure only if the request costs money,
+ * if it leaves a duplicate resource, if its idempotency key does not prevent the duplicate, or if it sends a
  * message from within a transaction.
  */
 function repeatedRequest(
@@ -377,8 +382,8 @@ function repeatedRequest(
     );
   const repeated = groups.filter((group) => group.length > 1 && exceeds(group, matches));
   const doesHarm = (group: readonly ExternalApiEffect[]): boolean => {
-    // Identical responses mean that the provider deduplicated the order by its content. Different ones mean
-    // that it created two.
+    // Identical responses mean that the provider deduplicated the order by its content. Different responses
+    // mean that it created two orders.
     const hasCreatedTwo = new Set(group.map(({ response }) => stringifyLeniently(response))).size > 1;
     return group.every(
       ({ host, request, key }) =>

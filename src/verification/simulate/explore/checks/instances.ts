@@ -20,12 +20,15 @@ const looksGenerated = (value: string): boolean => /^"(?=.*\d)[\w:.-]{12,}"$/.te
 const isThrottled = ({ replies }: TrialObservation): boolean =>
   replies.some(({ status }) => status === tooManyRequests);
 
-/** A cache that expires within this time is taken to be deliberate. */
+/**
+ * The successive waits for a cache entry to expire. Staleness that ends within these waits is assumed to be
+ * intentional.
+ */
 const cachePatienceMs = [0, limits.carefulQuietMs, limits.sessionMsMax];
 
 /**
- * The waits for a cache entry to expire. The first lets timers run, and the second only moves the wall
- * clocks.
+ * The waits for a cache entry to expire. The first wait lets timers run, and the second only advances the
+ * wall clocks.
  */
 const expiryWaitsMs = [limits.sessionMsMax, 2 * 3_600_000];
 
@@ -153,7 +156,10 @@ export const cacheRaceCheck =
     return violation;
   };
 
-/** Checks that a timer that expires in each instance does not send each payment or message once for each. */
+/**
+ * Checks that a timer that fires in every instance does not send the same payment or message once per
+ * instance.
+ */
 export const timerDuplicationCheck =
   (timer: SimulatedCall, second: SimulatedCall): ExplorationCheck =>
   async (state) => {
@@ -168,7 +174,8 @@ export const timerDuplicationCheck =
     const isRepeated = multisetDifference(sentBy(found), sentBy(once)).some((line) =>
       sentBy(once).includes(line),
     );
-    // The lines mask ids, so the bodies tell a repeat from the next item of a backlog.
+    // The comparison above masks ids, so compare the request bodies to distinguish a duplicate from the next
+    // item of a backlog.
     const bodies = found.outside
       .filter(isPaymentOrNotification)
       .map(({ body }) => stringifyLeniently(body));

@@ -26,14 +26,20 @@ import {
 const lenient = { ignoresCounters: true };
 const finalState = /="(cancell?ed|aborted|stopped)"$/i;
 
-/** The results of the first call alone, and of the two orders in which its jobs are a step of their own. */
+/**
+ * The results of three serial runs: the first call alone, its jobs before the second call, and its jobs after
+ * the second call.
+ */
 interface SerialResults {
   readonly alone: TrialObservation;
   readonly jobsFirst: TrialObservation;
   readonly jobsLast: TrialObservation;
 }
 
-/** The cells that were written by the second call while a job was held, and by the job afterwards. */
+/**
+ * The table cells that the second call wrote while a job was paused, and the cells that the job wrote
+ * afterwards.
+ */
 interface OverlapWrites {
   readonly byCall: readonly string[];
   readonly byJob: readonly string[];
@@ -78,7 +84,7 @@ export class PendingJobCallPair {
     await trial.call(this.#secondAfter(reply), 1);
   };
 
-  /** Returns the checks, each with the point at which it holds a job or the second call. */
+  /** Returns the checks, each with the fault point at which it pauses a job or the second call. */
   async checks(
     state: ExploredSystemState,
   ): Promise<{ point: VisitedFaultPoint; check: ExplorationCheck }[]> {
@@ -100,7 +106,7 @@ export class PendingJobCallPair {
     ];
   }
 
-  /** Checks that the jobs end although the second call has come before them. */
+  /** Checks that the jobs finish even if the second call runs before them. */
   readonly jobsEndCheck: ExplorationCheck = async (state) => {
     const found = await state.observeOnce(this.whileQueued);
     if (!isAccepted(found)) return undefined;
@@ -109,8 +115,8 @@ export class PendingJobCallPair {
   };
 
   /**
-   * Checks that a job does not ignore a call that ran while it was held. A job may stop halfway, so the rows
-   * need not be those of a serial order.
+   * Checks that a job does not ignore a call that ran while the job was paused. A job may stop halfway, so
+   * the rows need not match a serial order.
    */
   #holdsJob(point: VisitedFaultPoint): ExplorationCheck {
     return async (state) => {
@@ -193,7 +199,8 @@ export class PendingJobCallPair {
     const jobsFirst = await state.observeOnce(this.#afterJobs);
     const jobsLast = await state.observeOnce(this.whileQueued);
 
-    // The second call may succeed only here, so its random values are not known yet.
+    // The second call may succeed only in this order, so repeat the run to learn which of its values are
+    // random.
     const again = await state.observeOnce(this.#whileQueuedLater);
     const calls = [this.#first.call, this.#second];
     const isRepeatable = comparison.learn(calls, jobsLast, again) && comparison.isSame(jobsLast, again);
@@ -212,7 +219,9 @@ export class PendingJobCallPair {
     if (reply) await Promise.race([trial.send(this.#secondAfter(reply), 1), trial.sleep(limits.blockedMs)]);
   }
 
-  /** Returns the second call with the ids of this response to the first. */
+  /**
+   * Returns the second call, with its recorded ids replaced by the ids in this response to the first call.
+   */
   #secondAfter(reply: CallReply | undefined): SimulatedCall {
     const aliases = new ReplayIdTranslator();
     aliases.learn(this.#first.reply, reply);
@@ -241,8 +250,8 @@ function writtenCells(
 }
 
 /**
- * Whether a job went on to write what it writes without the second call, and so either overwrote a value of
- * that call that the serial orders keep, or left a value that neither of them has.
+ * Whether a job ignored the second call: it wrote the same values as it does without that call, and so either
+ * overwrote a value of that call that the serial orders keep, or left a value that neither serial order has.
  */
 function hasIgnoredCall(
   comparison: TrialComparator,

@@ -37,7 +37,7 @@ export interface ConcurrentCallPair {
   readonly point: VisitedFaultPoint;
   /** The instance that gets the concurrent call. The paused call runs on instance 0. */
   readonly instance: number;
-  /** Whether a call that blocks the concurrent one is also paused for longer than a lease lasts. */
+  /** Whether a paused call that blocks the concurrent call is also stalled for longer than a lease lasts. */
   readonly mayStall: boolean;
   /** How often the race is tried, when it depends on chance whether the calls conflict. */
   readonly attempts: number;
@@ -156,8 +156,8 @@ async function judge(
   if (heldGaveWay) allowed.push(['only the other call', serial.otherAlone]);
   if (heldGaveWay && otherGaveWay) allowed.push(['neither call', await state.serial()]);
 
-  // After a long stall, outside requests are not compared, because no lease can stop its stalled holder from
-  // sending one.
+  // After a long stall, requests to external APIs are not compared, because no lease can stop its stalled
+  // holder from sending such a request.
   const part = stallMs > 0 ? 'rows' : 'changes';
   const hasLoser = heldGaveWay || otherGaveWay;
   const isSignedOut = wouldBeSignedOut(race, serial);
@@ -183,8 +183,8 @@ async function judge(
 }
 
 /**
- * Names a finding by its operation and tables. Holdfast's own tables are left out of a consumer's commit,
- * because they differ between SQLite and PostgreSQL.
+ * Names a finding by its operation and tables. For a consumer's commit, Holdfast's own tables are omitted
+ * from the name, because they differ between SQLite and PostgreSQL.
  */
 function subjectOf({ held, point }: ConcurrentCallPair): string {
   const isInConsumer = point.phase === 'before';
@@ -241,7 +241,10 @@ function handsOut({ operation }: SimulatedCall, reply: CallReply | undefined): b
   return texts.some((leaf) => usesUp || secretField.test(fieldNamesInPath(leaf).at(-1) ?? ''));
 }
 
-/** Whether the paused call would have been refused as unauthenticated, had it come after the other. */
+/**
+ * Whether the paused call would have been rejected as unauthenticated if it had run after the concurrent
+ * call.
+ */
 const wouldBeSignedOut = ({ held }: ConcurrentCallPair, { otherFirst }: SerialResults): boolean =>
   held.caller !== undefined && otherFirst.replies[1]?.status === 401;
 
@@ -254,7 +257,7 @@ function mayFinishSignedOut({ held, other }: ConcurrentCallPair): boolean {
   return name !== other.operation.name || signsOut.test(name);
 }
 
-/** Whether a call's response shows that it backed off, instead of doing its usual work. */
+/** Whether a call's response shows that it yielded to the concurrent call instead of doing its usual work. */
 function gaveWay(
   comparison: TrialComparator,
   call: SimulatedCall,
@@ -320,8 +323,8 @@ function hasSpoiled(found: TrialObservation, winner: TrialObservation, tables: r
 }
 
 /**
- * Whether the trial ran a statement or request that no serial order has, such as an undo by the call that
- * lost the race.
+ * Whether the trial ran a statement or request that occurs in no serial order, such as a compensating action
+ * by the call that lost the race.
  */
 function hasCompensated(found: TrialObservation, allowed: AllowedTrialResults): boolean {
   const actionsOf = ({ points, outside }: TrialObservation): string[] => [

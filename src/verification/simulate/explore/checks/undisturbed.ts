@@ -124,7 +124,8 @@ export const rowOwnershipCheck =
       );
       const owner = creation?.call.caller?.name;
       const after = found.added[table]?.find((each) => each[key] === row[key]);
-      // Advancing a counter, such as a count of likes, is not a rewrite, because any user may do it.
+      // Incrementing a counter, such as a count of likes, does not count as overwriting the row, because any
+      // user may do it.
       const isRewritten = (name: string): boolean =>
         after?.[name] !== row[name] && (typeof row[name] !== 'number' || given.has(after?.[name]));
       if (owner === undefined || owner === call.caller.name || (after && !columns.some(isRewritten)))

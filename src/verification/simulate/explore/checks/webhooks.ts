@@ -7,8 +7,8 @@ import { callDisplayName, differingTables, type ExplorationCheck } from './check
 import { idempotencyCheck } from './undisturbed.ts';
 
 /**
- * Matches the id field of an event's subject, such as a payment. It identifies an event that has no id of its
- * own.
+ * Matches the id field of the entity that an event is about, such as a payment. That id identifies an event
+ * that has no id of its own.
  */
 const subjectIdField = /^(message|transaction|payment|charge)_?id$/i;
 const orderField =
@@ -17,7 +17,10 @@ const logTable =
   /log|event|deliver|audit|history|inbox|hook|callback|notification|receipt|request|attempt|outbox/i;
 const minuteMs = 60_000;
 
-/** Returns the request body. The operations of a standalone program keep it in the input's `body` field. */
+/**
+ * Returns the request body. For a program that does not use Holdfast, the body is in the input's `body`
+ * field.
+ */
 const bodyOf = ({ input }: SimulatedCall): Record<string, unknown> => Object(Object(input).body ?? input);
 
 function withBody(call: SimulatedCall, fields: Record<string, unknown>): SimulatedCall {
@@ -97,7 +100,7 @@ export const webhookOrderCheck =
     if (![...inOrder.replies, ...found.replies].every(isSuccessReply)) return undefined;
 
     // Returns the rows that the calls updated. Order matters only where the older event overwrites everything
-    // that the newer one wrote to a row.
+    // that the newer event wrote to a row.
     const overwrittenOf = async (...calls: SimulatedCall[]): Promise<ObservedChange[]> => {
       const observation = await state.serial(...calls);
       const rows = comparison.rows(observation, { ignoresCounters: true });

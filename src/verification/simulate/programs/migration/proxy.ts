@@ -16,7 +16,10 @@ const insufficientPrivilege = '42501';
 /** The server's response to a request for TLS or GSS encryption that it declines. */
 const encryptionDeclined = 'N';
 
-/** A proxy to PostgreSQL for a migration command. Every client gets the same database, whichever it names. */
+/**
+ * A proxy to PostgreSQL for a migration command. Every client gets the same database, whichever database it
+ * requests.
+ */
 export class MigrationProxy {
   readonly #postgres: LockstepPostgres;
   readonly #database: string;

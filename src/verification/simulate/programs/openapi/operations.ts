@@ -130,7 +130,10 @@ function isGeneratedHeader({ in: place, name, required }: OpenApiObject): boolea
   return !isStandard && (required === true || isIdempotencyKey);
 }
 
-/** Many documents do not say which operations need a token, so one is offered wherever it may help. */
+/**
+ * Many OpenAPI documents do not say which operations need a token, so a token is sent wherever it may be
+ * needed.
+ */
 function authOf(name: string, requirements: readonly string[][]): DescribedOperation['auth'] {
   const isSignIn = /^POST .*((sign|log).?(in|up)|register)$/i.test(name);
   if (isSignIn) return 'none';

@@ -104,7 +104,10 @@ function isAnsweredOverHttp({ request, response }: Entry): boolean {
   return isHttp && response.status >= 200;
 }
 
-/** Without this check, a request with a corrupt method would be dropped as a preflight is. */
+/**
+ * Without this check, a request with a corrupt method would be silently dropped, as CORS preflight requests
+ * are.
+ */
 function checkMethods(file: string, entries: readonly Entry[]): void {
   for (const [index, entry] of entries.entries()) {
     const { method } = entry.request;
@@ -136,8 +139,8 @@ function isCall(entry: Entry): boolean {
 }
 
 /**
- * Guesses which origin is the application. An API on this machine or on the site of the first page beats
- * third parties. After that, the origin with the most writes and JSON responses wins.
+ * Guesses which origin is the application. An API on this machine, or on the site of the first recorded web
+ * page, is preferred to third parties. Ties go to the origin with the most writes and JSON responses.
  */
 function applicationOrigin(calls: readonly Entry[]): string | undefined {
   const siteOf = (url = ''): string | undefined => URL.parse(url)?.hostname.split('.').slice(-2).join('.');

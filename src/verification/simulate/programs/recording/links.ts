@@ -116,6 +116,6 @@ export function replayedValueFor(source: RecordedResponseValue, reply: CallReply
   const sameValue = alike.find(({ value }) => value === source.value);
   const samePosition = alike.find(({ path }) => path.join() === source.path.join());
 
-  // If a list is shorter than in the recording, its last item stands in.
+  // If a list is shorter than in the recording, its last item is used instead.
   return (sameValue ?? samePosition ?? alike.at(-1))?.value;
 }

@@ -146,7 +146,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Cach
       };
       await expect.poll(reachable, { timeout: 10_000 }).not.toContain(undefined);
       expect(await findAll()).toEqual(ids.map((id) => (lost.includes(id) ? 1 : 0)));
-      // After that, every lookup is a hit again.
+      // Once the stale entries have been replaced, every lookup is a cache hit again.
       await expect.poll(() => findAll().then(() => asked), { timeout: 5_000 }).toEqual([]);
     }, 30_000);
 

@@ -40,7 +40,10 @@ async function start(address: string, addresses: readonly string[], ownShard: Sh
   return { service: await startService(definition, { host, log, env }), peers: await made.promise };
 }
 
-/** Starts shards in the memory of chat instances. The last keeps its entries while it is disconnected. */
+/**
+ * Starts cache shards in the memory of chat instances. The last shard keeps its entries while it is
+ * disconnected.
+ */
 export async function startInMemoryCacheShards(): Promise<CacheShardFixture> {
   const ports = [await freePort(), await freePort(), await freePort()];
   const addresses = ports.map((port) => `127.0.0.1:${port}`);
@@ -60,7 +63,7 @@ export async function startInMemoryCacheShards(): Promise<CacheShardFixture> {
   return {
     places: [{ shards: running[0].peers.shards }, { shards: running[1].peers.shards }],
     inLast: (id) => memory.get(String(id)),
-    // Wait until its port is free again.
+    // Wait until the last instance's port is free again.
     takeAway: () => last.service.drain(5_000),
     async bringBack() {
       last = await startThird();

@@ -9,7 +9,7 @@ import type {
 } from '../events.ts';
 import { PurchaseCoordinator } from '../purchase-coordinator.ts';
 
-/** A leader's purchase coordinator, for which the test plays the log, the catalog and the clock. */
+/** A leader's purchase coordinator, for which the test simulates the log, the catalog and the clock. */
 export class CoordinatorUnderTest {
   readonly book = new OrderBook();
   coordinator = new PurchaseCoordinator(this.book);

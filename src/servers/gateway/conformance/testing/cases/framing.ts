@@ -15,7 +15,7 @@ const length = (value: string): string => rawPostRequest(`Content-Length: ${valu
 const coding = (value: string): string => rawPostRequest(`Transfer-Encoding: ${value}`);
 const both = (value: string): string => rawPostRequest(`Transfer-Encoding: ${value}`, 'Content-Length: 5');
 
-/** A complete request inside a body. A server that misreads the framing responds to it. */
+/** The head of an HTTP/1.0 request that declares a chunked body. */
 const chunkedHttp10Head = rawHttpHead(
   'POST /probe HTTP/1.0',
   testHostHeaderLine,

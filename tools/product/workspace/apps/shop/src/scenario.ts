@@ -27,7 +27,7 @@ export default defineScenario({
     return { cookie: response.headers.getSetCookie()[0].split(';')[0] };
   },
 
-  /** The customer submits again after an error, and Stripe delivers again. */
+  /** The customer resubmits the form after an error, and Stripe redelivers its webhook. */
   async workload({ address, given, sleep }) {
     const post = async (path: string, request: RequestInit): Promise<void> => {
       for (let attempt = 1; attempt <= 40; attempt++) {

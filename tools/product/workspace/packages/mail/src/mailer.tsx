@@ -6,7 +6,7 @@ import { Receipt, ReceiptProps } from './receipt.js';
 export class Mailer {
   constructor(private readonly smtpUrl: string) {}
 
-  /** Throws an error of this package's copy of Holdfast. */
+  /** Throws a `HoldfastError` from this package's own copy of Holdfast. */
   checkAddress(address: string): void {
     if (address.endsWith('.invalid')) throw new HoldfastError('permission_denied', 'No mail reaches you.');
   }
